@@ -1860,7 +1860,7 @@ type SettingEdit = {
 type VerifiedCure = {
   /** A sentence that describes the change. */
   text: string;
-  /** The lines of the design file to change. This is empty if another fix has to be applied first. */
+  /** The lines of the design file to change. */
   changes: Array<SettingEdit>;
   /** A claim that held before the change and fails after it, if there is one. */
   breaks: string | null;

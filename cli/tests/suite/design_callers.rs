@@ -9,11 +9,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use kvorum_challenges::{GoalResult, SystemChallenge};
 use kvorum_course::estimate::Catalog;
 use kvorum_course::interview::design::Design;
-use kvorum_course::interview::design::board::RunnableDesign;
+use kvorum_course::interview::design::board::{CheckObserver, RunnableDesign};
 use kvorum_course::interview::requirements::Requirements;
 use kvorum_course::interview::trial::{CheckResult, ClaimVerdict, SearchProgress};
 use kvorum_design::DesignGraph;
-use kvorum_design_check::run_cancelable;
+use kvorum_design_check::{CheckEffort, run_cancelable};
 
 const WORKLOAD: &str = "workload = { rate = '500', keys = '1M', duration = '5s' }";
 
@@ -21,8 +21,13 @@ const WORKLOAD: &str = "workload = { rate = '500', keys = '1M', duration = '5s' 
 fn check_file(text: &str) -> CheckResult {
     let design = RunnableDesign::parse(text, Catalog::built_in()).expect(text);
     let (flag, mut finding) = (Arc::new(AtomicBool::new(false)), None);
-    let progress = &mut |it: SearchProgress| flag.store(it.curing, Ordering::Relaxed);
-    run_cancelable(&flag, || finding = design.test_claim(0, progress));
+    let observer = CheckObserver {
+        progress: &|it: SearchProgress| flag.store(it.curing, Ordering::Relaxed),
+        ..CheckObserver::NONE
+    };
+    run_cancelable(&flag, || {
+        finding = design.test_claim_with(0, &CheckEffort::default(), observer);
+    });
     finding.unwrap()
 }
 

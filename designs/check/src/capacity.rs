@@ -1,7 +1,7 @@
 //! Decides whether a load run shows enough capacity, and stays within a budget or a limit. A scenario, a challenge and a
 //! review each choose the workload and the events, but share these rules.
 
-use kvorum_design::{OptionRange, format_count, format_dollars};
+use kvorum_design::{OptionRange, SystemClaim, SystemGuarantee, format_count, format_dollars};
 use kvorum_estimator::Inputs;
 use kvorum_load_model::{LoadMetrics, LoadResult, format_latency};
 use serde::Deserialize;
@@ -12,6 +12,8 @@ pub(crate) const FAILED_RATIO_MAX: f64 = 0.001;
 pub(crate) const P99_ERROR_RATIO_MAX: f64 = 0.01;
 /// The fraction by which floating-point rounding may put an exact fit above the fill limit.
 const FILL_ROUNDING_MAX: f64 = 1e-9;
+/// The factor by which a figure of a failed run can grow without counting as worse, because the model samples.
+const NOISE_FACTOR: f64 = 1.05;
 const TIME: OptionRange = OptionRange::Time("0s", "10m");
 const FRACTION: OptionRange = OptionRange::Fraction("0%", "100%");
 const RATE: OptionRange = OptionRange::Rate("1", "1000M");
@@ -105,6 +107,60 @@ impl LoadDemand {
                 )
             }
         }
+    }
+}
+
+/// How far a failed load run is from a pass.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct LoadStrain {
+    /// The ID of the run's events.
+    pub(crate) fault: String,
+    /// The ID of the box that is shortest of machines, or `None` if the stores are above their fill limit by even more.
+    pub(crate) busiest: Option<String>,
+    /// That box's demand over its capacity.
+    pub(crate) demand: f64,
+    failed_ratio: f64,
+    p99_ms: Option<f64>,
+    cost_usd: f64,
+}
+
+impl LoadStrain {
+    pub(crate) fn new(fault: &str, load: &LoadResult) -> Self {
+        let (bottleneck, fill) = (&load.bottleneck, load.mean_fill / fill_ratio_max());
+        let is_busiest = bottleneck.resource == "space" || bottleneck.utilization > fill;
+        Self {
+            fault: fault.to_owned(),
+            busiest: is_busiest.then(|| bottleneck.id.clone()),
+            demand: bottleneck.utilization.max(fill),
+            failed_ratio: load.settled.error_ratio,
+            p99_ms: load.settled.p99_ms,
+            cost_usd: load.cost.total_usd,
+        }
+    }
+
+    pub(crate) fn costs_more_than(&self, earlier: &Self) -> bool {
+        self.cost_usd.round() > earlier.cost_usd.round()
+    }
+
+    /// Compares the figures that a claim is about, or else those of capacity, with the same run of an earlier design.
+    pub(crate) fn is_worse_than(&self, earlier: &Self, claim: Option<&SystemClaim>) -> bool {
+        let has_grown = |now: f64, before: f64| now > before * NOISE_FACTOR;
+        let is_worse = match (
+            claim.map(|it| it.guarantee),
+            self.p99_ms.zip(earlier.p99_ms),
+        ) {
+            (None, _) => has_grown(self.demand, earlier.demand.max(1.0)),
+            // The latency of the requests that get through says little while many fail.
+            (Some(SystemGuarantee::Latency(_)), Some((now, before))) => {
+                earlier.failed_ratio <= P99_ERROR_RATIO_MAX && has_grown(now, before)
+            }
+            _ => false,
+        };
+        let fails_more = has_grown(
+            self.failed_ratio,
+            earlier.failed_ratio.max(FAILED_RATIO_MAX),
+        );
+        self.fault == earlier.fault && (is_worse || fails_more)
     }
 }
 
@@ -209,7 +265,32 @@ fn percent(ratio: f64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::judge_budget;
+    use super::{LoadStrain, judge_budget};
+
+    impl LoadStrain {
+        pub(crate) fn with_demand(demand: f64) -> Self {
+            Self {
+                fault: "peak".to_owned(),
+                busiest: None,
+                demand,
+                failed_ratio: 0.0,
+                p99_ms: None,
+                cost_usd: 0.0,
+            }
+        }
+    }
+
+    #[test]
+    fn a_run_is_worse_if_it_is_further_over_capacity_or_more_requests_fail() {
+        let before = LoadStrain::with_demand(1.02);
+        let is_worse = |demand| LoadStrain::with_demand(demand).is_worse_than(&before, None);
+        assert_eq!([0.9, 1.03, 1.27].map(is_worse), [false, false, true]);
+        let failing = LoadStrain {
+            failed_ratio: 0.1,
+            ..before.clone()
+        };
+        assert!(failing.is_worse_than(&before, None) && !before.is_worse_than(&failing, None));
+    }
 
     #[test]
     fn a_budget_counts_whole_dollars_and_names_any_excess() {

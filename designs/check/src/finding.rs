@@ -91,7 +91,7 @@ pub struct VerifiedCure {
     /// The change as an order, which is the same for every claim that it fixes.
     #[serde(skip)]
     pub instruction: String,
-    /// The lines of the design file to change. This is empty if another fix has to be applied first.
+    /// The lines of the design file to change.
     pub changes: Vec<SettingEdit>,
     /// A claim that held before the change and fails after it, if there is one.
     pub breaks: Option<String>,

@@ -8,7 +8,7 @@ use kvorum_load_model::{LoadMetrics, LoadResult, format_latency};
 use kvorum_load_model::{is_spike, run_or_reuse};
 
 use crate::account::ResultAccount;
-use crate::capacity::{FAILED_RATIO_MAX, LoadVerdict, P99_ERROR_RATIO_MAX};
+use crate::capacity::{FAILED_RATIO_MAX, LoadStrain, LoadVerdict, P99_ERROR_RATIO_MAX};
 use crate::check::sent_operations;
 use crate::finding::{ClaimVerdict, ExampleRun, FaultFootprint};
 use crate::scripts::format_seconds;
@@ -24,8 +24,8 @@ pub fn judge_load_run(
     [id, title]: [&str; 2],
     judge: &dyn Fn(&LoadResult) -> LoadVerdict,
 ) -> CheckResult {
-    let (passes, why) = match run_or_reuse(graph, catalog) {
-        Ok(result) => judge(&result),
+    let ((passes, why), strain) = match run_or_reuse(graph, catalog) {
+        Ok(result) => (judge(&result), LoadStrain::new(id, &result)),
         Err(error) => {
             return CheckResult::untested(&format!(
                 "The load model can't run this design. {}.",
@@ -43,6 +43,7 @@ pub fn judge_load_run(
     };
     let result = CheckResult {
         account: ResultAccount::from_evidence("This result comes from the load model."),
+        strain: (!passes).then_some(strain),
         ..CheckResult::from_run(run, (!passes).then_some(RefutingRun::Load))
     };
     crate::unrun::qualify_load(graph, result)

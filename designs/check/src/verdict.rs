@@ -6,8 +6,8 @@ use kvorum_design_search::{FaultClass, RefutingPlan, StoryKind, SystemFinding};
 use serde::{Deserialize, Serialize};
 
 use crate::account::{ResultAccount, ViolationRecord, as_summary};
-use crate::choice::DesignHarm;
 use crate::capacity::LoadStrain;
+use crate::choice::DesignHarm;
 use crate::effort::CheckEffort;
 use crate::finding::ClaimVerdict::{self, Fails, Holds, Unknown};
 use crate::finding::{ExampleRun, FaultFootprint, FaultTally, VerifiedCure};

@@ -9,8 +9,8 @@ use kvorum_estimator::Catalog;
 use crate::simulation::run_graph;
 use crate::{DesignError, LoadResult};
 
-/// The number of runs to keep. It covers every load case of one design.
-const RECENT_RUNS_MAX: usize = 8;
+/// The number of runs to keep. It covers every load case of a design, and of the edits that the search for its fix tries.
+const RECENT_RUNS_MAX: usize = 48;
 
 type LoadRun = Arc<OnceLock<Result<LoadResult, DesignError>>>;
 

@@ -439,7 +439,7 @@ impl<'a> GoalOutcome<'a> {
                 goal: self.goal.clone(),
                 may_reroute: self.cause.is_some(),
             };
-            let found = find_fix(&failing, 0, &[], &CheckEffort::default(), progress)?;
+            let found = find_fix(&failing, &[0], &CheckEffort::default(), &mut |_| progress())?;
             let advice = Vec::from_iter(self.cause.as_ref().map(|it| it.advice.clone()));
             Some(TestedFix {
                 advice,

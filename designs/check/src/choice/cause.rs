@@ -4,6 +4,7 @@
 use kvorum_design::BoxIndex;
 use serde::{Deserialize, Serialize};
 
+use super::run_faults::faults_in_run;
 use super::{DesignChoice, DesignHarm, design_choices};
 use crate::effort::CheckEffort;
 use crate::finding::ClaimVerdict::{Fails, Holds};
@@ -103,7 +104,10 @@ pub(crate) fn name_cause_among<D: EditableDesign>(
     is_suspect: &dyn Fn(&DesignChoice, BoxIndex) -> bool,
     check: &mut dyn FnMut(&D, CheckEffort) -> Option<CheckResult>,
 ) -> Option<NamedCause> {
-    let found = find_cause_of_run(design, shown, is_suspect, check)?;
+    let faults = faults_in_run(shown.example.as_ref());
+    let fits_run =
+        |it: &DesignChoice, index| is_suspect(it, index) && it.why_in_run(&faults).is_some();
+    let found = find_cause_of_run(design, shown, &fits_run, check)?;
     let mut needed = [vec![(found.choice, found.index)], found.others].concat();
     // The same fault can expose several flaws. The one that comes first is enough for the run that is shown.
     let mut decides_run = |&(choice, index): &BoxChoice| {
@@ -113,7 +117,8 @@ pub(crate) fn name_cause_among<D: EditableDesign>(
     };
     let first = (needed.len() > 1).then(|| needed.iter().position(&mut decides_run));
     let (choice, _) = needed.remove(first.flatten().unwrap_or(0));
-    let [name, why, topic] = [&choice.name, &choice.why, &choice.topic].map(String::clone);
+    let [name, why, topic] =
+        [&choice.name, choice.why_in_run(&faults)?, &choice.topic].map(str::to_owned);
     let mut others = Vec::from_iter(needed.iter().map(|it| it.0.name.clone()));
     others.retain(|it| *it != name);
     others.dedup();

@@ -1,25 +1,30 @@
 //! The choices in a design that can cause a failure. `choices.toml` lists them, and explains their fields.
 
 mod cause;
+mod run_faults;
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use kvorum_design::{
     AUTO_NODES, BehaviorKind, BoxIndex, DesignGraph, GraphBox, PartRule, PartSpec, ReplicaLevel,
-    SystemClaim, SystemGuarantee, WrittenSettings, part_table,
+    SystemGuarantee, WrittenSettings, part_table,
 };
 use serde::Deserialize;
 
 pub(crate) use cause::name_cause_among;
 pub use cause::{FoundCause, NamedCause, find_cause, find_cause_of_run, name_cause_of_run};
+pub(crate) use run_faults::faults_in_script;
+use run_faults::{RunFault, RunFaults};
 
 use crate::fix::{EditableDesign, EditedPlace, apply_edit};
 
 const NODES: &str = "nodes";
 
-/// What goes wrong in a failure, which limits the choices to suspect.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+/// What goes wrong in a failure, which limits the choices to suspect. The worst comes first.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, Deserialize,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum DesignHarm {
     Loss,
@@ -38,6 +43,7 @@ pub enum DesignHarm {
     Lingering,
     Siblings,
     Slow,
+    #[default]
     Other,
 }
 
@@ -94,6 +100,7 @@ pub struct DesignChoice {
     pub harms: Vec<DesignHarm>,
     pub name: String,
     pub why: String,
+    why_under: BTreeMap<RunFault, String>,
     pub topic: String,
     pub problem: Option<String>,
     pub condition: String,
@@ -197,11 +204,15 @@ impl DesignChoice {
         self.harms.contains(&harm) && !self.name.is_empty()
     }
 
-    /// Returns whether to suspect this choice when a load run fails a claim, or a requirement that is none. Such runs are
-    /// slow, so the suspects are only the settings that are known to cause an overload, or an outage if the claim is about one.
-    pub(crate) fn may_fail_load(&self, claim: Option<&SystemClaim>) -> bool {
-        let is_outage =
-            claim.is_some_and(|it| matches!(it.guarantee, SystemGuarantee::Available(_)));
+    /// Says how the choice does its harm in a run with these faults. Returns `None` if it takes another fault.
+    pub(crate) fn why_in_run(&self, faults: &RunFaults) -> Option<&str> {
+        let specific = faults.iter().find_map(|it| self.why_under.get(it));
+        Some(specific.unwrap_or(&self.why).as_str()).filter(|it| !it.is_empty())
+    }
+
+    /// Returns whether to suspect this choice when a load run fails. Such runs are slow, so the suspects are only the
+    /// settings that are known to cause an overload, or an outage if the failure may be one.
+    pub(crate) fn may_fail_load(&self, is_outage: bool) -> bool {
         (self.is_named_cause_of(DesignHarm::Overload)
             || is_outage && self.is_named_cause_of(DesignHarm::Outage))
             && !self.risky.is_empty()
@@ -209,7 +220,7 @@ impl DesignChoice {
     }
 
     /// Returns whether the edit means anything for this kind of box and these operations.
-    pub(crate) fn suits(&self, graph: &DesignGraph, each: &GraphBox) -> bool {
+    fn suits(&self, graph: &DesignGraph, each: &GraphBox) -> bool {
         let is_written = |kind: &String| graph.operations.iter().any(|it| it.effect.word() == kind);
         let has_kind = match &self.kinds[..] {
             [] => each.kind() != BehaviorKind::Client,
@@ -228,12 +239,21 @@ impl DesignChoice {
     /// Returns whether a box has this choice to make.
     #[must_use]
     pub fn applies_to(&self, graph: &DesignGraph, index: BoxIndex) -> bool {
-        let (each, mut with) = (&graph.boxes[index], self.with.iter());
+        let each = &graph.boxes[index];
         // Nobody can tune a managed cache, but requests can go around it.
         let is_fixed = each.managed_product().is_some() && each.as_cache().is_some();
         self.suits(graph, each)
             && (!is_fixed || self.safe.contains_key("route"))
-            && with.all(|(name, it)| matches_pattern(&running_value(each, name), it))
+            && self.has_settings(each)
+    }
+
+    fn has_settings(&self, each: &GraphBox) -> bool {
+        (self.with.iter()).all(|(name, it)| matches_pattern(&running_value(each, name), it))
+    }
+
+    /// Returns whether the search for a fix tries the edit on a box. The `with` of a cause limits only its blame.
+    pub(crate) fn may_fix(&self, graph: &DesignGraph, each: &GraphBox) -> bool {
+        self.suits(graph, each) && (!self.harms.is_empty() || self.has_settings(each))
     }
 
     /// Returns whether a box is on the side of this choice that allows its harms.

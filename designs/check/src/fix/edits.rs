@@ -9,6 +9,7 @@ use kvorum_design::{
     WrittenSettings, find_preset, part_table,
 };
 
+use super::counts::round_time_down;
 use super::record::{DrawingEdits, EditedPlace};
 use crate::choice::{EditPrice, design_choices};
 use crate::scripts::format_seconds;
@@ -16,6 +17,7 @@ use crate::scripts::format_seconds;
 /// The sizes of edits, which add up. One part is smaller than two settings, and those are smaller than moving an arrow.
 pub(super) const SETTING_SIZE: u32 = 2;
 const PART_SIZE: u32 = 3;
+pub(super) const NODES_SIZE: u32 = 3;
 const ARROW_SIZE: u32 = 5;
 const LAST_RESORT_SIZE: u32 = 50;
 
@@ -25,7 +27,9 @@ const PROTOCOL_SETTINGS: &str = "conflict sloppy minreplicas read write vnodes p
 const AROUND_CACHE: &str = "around-cache";
 /// The `route` with which a choice sends its own box's misses to the main store.
 const BEHIND_CACHE: &str = "behind-cache";
-/// The counts that an edit never lowers.
+/// The fewest replicas that have a majority while one is down.
+const MAJORITY_REPLICAS_MIN: usize = 3;
+/// The counts that a choice's edit never lowers.
 const COUNTS: [&str; 3] = ["nodes", "zones", "replication"];
 
 fn parse_edit(text: &str) -> WrittenSettings {
@@ -35,15 +39,25 @@ fn parse_edit(text: &str) -> WrittenSettings {
         .collect()
 }
 
-/// Returns the edits whose values depend on the claim.
-fn edits_for_claim(guarantee: SystemGuarantee) -> Vec<(&'static [BehaviorKind], String)> {
+/// Returns the edits whose values depend on the claim. Another goal may ask for a `retention`, in seconds.
+fn edits_for_claim(
+    guarantee: SystemGuarantee,
+    retention: Option<f64>,
+) -> Vec<(&'static [BehaviorKind], String)> {
     let ttl = |seconds: f64| format!("ttl={}", format_seconds(seconds));
+    let ttl_below = |seconds: f64| ttl(round_time_down(seconds));
     let setting = match guarantee {
-        SystemGuarantee::Fresh(limit) if limit > 0.0 => return vec![(&[Cache], ttl(limit / 2.0))],
+        SystemGuarantee::Fresh(limit) if limit > 0.0 => {
+            return vec![(&[Cache], ttl_below(limit / 2.0))];
+        }
         SystemGuarantee::Expires(limit) => {
+            let required = retention.filter(|&it| it < limit).map(ttl);
             return vec![
-                (&[Store], ttl(limit * 0.95)),
-                (&[Store, Cache], ttl(limit * 0.4)),
+                (
+                    &[Store],
+                    required.unwrap_or_else(|| ttl_below(limit * 0.95)),
+                ),
+                (&[Store, Cache], ttl_below(limit * 0.4)),
             ];
         }
         SystemGuarantee::Store(StoreClaim("join")) => {
@@ -68,45 +82,36 @@ fn edits_for_claim(guarantee: SystemGuarantee) -> Vec<(&'static [BehaviorKind], 
     ]
 }
 
-/// Returns the drawings to try next, each with the size of its edit. A load run is slow, so only `hints` are tried
-/// against one.
-pub(super) fn candidates(
-    base: &DrawingEdits,
-    graph: &DesignGraph,
-    claim: Option<&SystemClaim>,
-    hints: &[WrittenSettings],
-    is_about_load: bool,
-) -> Vec<(u32, DrawingEdits)> {
-    use EditPrice::{Availability, Consensus, Consistency, Leader, Logic, Part};
-    use SystemGuarantee::{Available, EvenLoad, FewVersions, Latency};
-    let mut drawings = Vec::<(u32, DrawingEdits)>::new();
-    let mut add = |size: u32, all: Vec<DrawingEdits>| {
+/// The drawings to try next, each with the size of its edit.
+struct EditList<'a> {
+    base: &'a DrawingEdits,
+    graph: &'a DesignGraph,
+    drawings: Vec<(u32, DrawingEdits)>,
+}
+
+impl EditList<'_> {
+    fn add(&mut self, size: u32, all: impl IntoIterator<Item = DrawingEdits>) {
         for edits in all {
-            if drawings.iter().all(|it| it.1.drawing() != edits.drawing()) {
-                let parts = size_in_parts(base.drawing(), edits.drawing());
-                drawings.push((size.max(parts), edits));
+            if (self.drawings.iter()).all(|it| it.1.drawing() != edits.drawing()) {
+                let parts = size_in_parts(self.base.drawing(), edits.drawing());
+                self.drawings.push((size.max(parts), edits));
             }
         }
-    };
-    if let Some(claim) = claim.filter(|_| !is_about_load) {
-        let set = |kinds: &[BehaviorKind], text: &str| {
-            change_settings(
-                base,
-                graph,
-                &|it| kinds.contains(&it.kind()),
-                &parse_edit(text),
-            )
-        };
-        add(SETTING_SIZE, change_indexes(base, graph));
-        for (kinds, text) in edits_for_claim(claim.guarantee) {
-            add(SETTING_SIZE, set(kinds, &text));
-        }
+    }
+
+    /// Undoes each choice that has one of these prices, if the claim is worth that.
+    fn undo_choices(&mut self, size: u32, claim: &SystemClaim, prices: RangeInclusive<EditPrice>) {
+        use EditPrice::{Consistency, Leader};
+        use SystemGuarantee::{Available, EvenLoad, FewVersions, Latency};
+        let (base, graph) = (self.base, self.graph);
         let is_worthwhile = |price| match (price, claim.guarantee) {
             (
                 Consistency | Leader,
-                Available(AvailableTo::BothSides) | SystemGuarantee::Store(StoreClaim("writable")),
+                Available(AvailableTo::BothSides)
+                | Latency(_)
+                | SystemGuarantee::Store(StoreClaim("writable")),
             )
-            | (Consistency, Available(_) | Latency(_) | EvenLoad(_) | FewVersions(_)) => true,
+            | (Consistency, Available(_) | EvenLoad(_) | FewVersions(_)) => true,
             _ => !matches!(price, Consistency | Leader),
         };
         // An edit of a service only corrects it. A claim that needs one has its own edit, which turns it on.
@@ -115,62 +120,125 @@ pub(super) fn candidates(
             name.split_once('.')
                 .is_none_or(|(service, _)| is_set(service))
         };
-        let undo_choices = |prices: RangeInclusive<EditPrice>| {
-            let mut choices = Vec::from_iter(design_choices().iter().filter(|it| {
-                it.price
-                    .is_some_and(|it| prices.contains(&it) && is_worthwhile(it))
-                    && it.safe.keys().all(is_offered)
-            }));
-            choices.sort_by_key(|it| it.price);
-            Vec::from_iter(choices.into_iter().flat_map(|choice| {
-                let edits = narrow_read_level(graph, claim, &choice.safe).into_iter();
-                let suits = |it: &GraphBox| choice.suits(graph, it);
-                let edits = edits.chain([choice.safe.clone()]);
-                Vec::from_iter(edits.flat_map(|it| change_settings(base, graph, &suits, &it)))
-            }))
-        };
-        add(SETTING_SIZE, undo_choices(Logic..=Consensus));
-        // An even number of replicas survives no more failures than one fewer does.
-        let counts = graph
-            .boxes
-            .iter()
-            .filter_map(|it| Some(it.as_store()?.replication));
-        for count in counts.filter(|it| it.is_multiple_of(2)) {
-            add(
-                SETTING_SIZE,
-                set(&[Store], &format!("replication={}", count + 1)),
-            );
+        let mut choices = Vec::from_iter(design_choices().iter().filter(|it| {
+            it.price
+                .is_some_and(|it| prices.contains(&it) && is_worthwhile(it))
+                && it.safe.keys().all(is_offered)
+        }));
+        choices.sort_by_key(|it| it.price);
+        for choice in choices {
+            let narrow = narrow_read_level(graph, claim, &choice.safe);
+            for edit in narrow.iter().chain([&choice.safe]) {
+                let suits = |it: &GraphBox| choice.may_fix(graph, it);
+                let all = change_settings(base, graph, &suits, edit);
+                // The parts that come with another architecture are one decision.
+                match choice.price {
+                    Some(Leader) => self.drawings.extend(all.into_iter().map(|it| (size, it))),
+                    _ => self.add(size, all),
+                }
+            }
         }
-        // A zone that is cut off can serve only the keys of which it has a replica.
-        for each in graph.boxes.iter().filter(|it| it.zones().len() > 3) {
-            let edit = parse_edit(&format!("replication={}", each.zones().len()));
-            let drawing = each
-                .as_store()
-                .and_then(|_| apply_to_box(base, graph, each, &edit));
-            add(SETTING_SIZE, Vec::from_iter(drawing));
-        }
-        add(PART_SIZE, add_parts(base, graph));
-        // An edit that gives up a guarantee comes after a part that does the same job.
-        add(PART_SIZE, undo_choices(Part..=Leader));
-        let routes = reroute(base, graph).into_iter().map(|it| it.1);
-        add(ARROW_SIZE, routes.collect());
-        add(LAST_RESORT_SIZE, undo_choices(Availability..=Availability));
     }
-    if let Some(main) = graph.main_store().map(|it| &graph.boxes[it]) {
-        let mut hinted = Vec::from_iter(hints.iter().map(|it| apply(base, graph, &[main], it)));
-        if claim.is_none() {
-            let clients = Vec::from_iter(graph.boxes.iter().filter(|it| it.kind() == Client));
-            let with_key = |it| apply(&it, graph, &clients, &parse_edit("idempotent=on"));
-            hinted.extend(hinted.clone().into_iter().map(with_key));
+
+    /// Lowers each store's number of replicas to the one that `choose` returns for it.
+    fn remove_replicas(&mut self, choose: impl Fn(usize) -> usize) {
+        let written = self.base.drawing();
+        for each in &self.graph.boxes {
+            let own = each.as_store().map_or(0, |it| it.replication);
+            if own <= MAJORITY_REPLICAS_MIN || choose(own) == own {
+                continue;
+            }
+            let (mut edits, count) = (self.base.clone(), choose(own).to_string());
+            let has_line = |&it: &usize| written.boxes[it].settings.contains_key("replication");
+            if let Some(position) = written.box_index(&each.id).filter(has_line) {
+                edits.set(EditedPlace::Box(position), "replication", &count);
+            } else if (edits.set_store_settings(&each.id, &[("replication", &count)])).is_err() {
+                continue;
+            }
+            self.add(SETTING_SIZE, [edits]);
         }
-        add(PART_SIZE, hinted);
     }
+}
+
+/// Returns the drawings to try against a counterexample, each with the size of its edit.
+pub(super) fn candidates(
+    base: &DrawingEdits,
+    graph: &DesignGraph,
+    claim: Option<&SystemClaim>,
+    retention: Option<f64>,
+) -> Vec<(u32, DrawingEdits)> {
+    use EditPrice::{Availability, Consensus, Leader, Logic, Part};
+    let drawings = Vec::new();
+    let Some(claim) = claim else {
+        return drawings;
+    };
+    let mut list = EditList {
+        base,
+        graph,
+        drawings,
+    };
+    let set = |kinds: &[BehaviorKind], text: &str| {
+        change_settings(
+            base,
+            graph,
+            &|it| kinds.contains(&it.kind()),
+            &parse_edit(text),
+        )
+    };
+    list.add(SETTING_SIZE, change_indexes(base, graph));
+    for (kinds, text) in edits_for_claim(claim.guarantee, retention) {
+        list.add(SETTING_SIZE, set(kinds, &text));
+    }
+    list.undo_choices(SETTING_SIZE, claim, Logic..=Consensus);
+    // An even number of replicas survives no more failures than one fewer does.
+    list.remove_replicas(|it| it - usize::from(it.is_multiple_of(2)));
+    let stores = graph.boxes.iter().filter_map(GraphBox::as_store);
+    for count in stores
+        .map(|it| it.replication)
+        .filter(|it| it.is_multiple_of(2))
+    {
+        list.add(
+            SETTING_SIZE,
+            set(&[Store], &format!("replication={}", count + 1)),
+        );
+    }
+    // A zone that is cut off can serve only the keys of which it has a replica.
+    let zones = graph.boxes.iter().map(|it| it.zones().len()).max();
+    if let Some(zones) = zones.filter(|&it| it > MAJORITY_REPLICAS_MIN) {
+        let edit = format!("nodes={zones} zones={zones} replication={zones}");
+        list.add(SETTING_SIZE, set(&[Store], &edit));
+    }
+    list.add(PART_SIZE, add_parts(base, graph));
+    // An edit that gives up a guarantee comes after a part that does the same job.
+    list.undo_choices(PART_SIZE, claim, Part..=Leader);
+    list.add(ARROW_SIZE, reroute(base, graph).into_iter().map(|it| it.1));
+    list.undo_choices(LAST_RESORT_SIZE, claim, Availability..=Availability);
     // Siblings would keep both of two claims on one key, such as two URLs for one short code.
     let mut effects = graph.operations.iter().map(|it| it.effect);
-    if claim.is_some() && effects.any(|it| it == OperationEffect::Take) {
-        drawings.retain(|it| !adds_siblings(base.drawing(), it.1.drawing()));
+    if effects.any(|it| it == OperationEffect::Take) {
+        (list.drawings).retain(|it| !adds_siblings(base.drawing(), it.1.drawing()));
     }
-    drawings
+    list.drawings
+}
+
+/// Does the same for a load run. Those are slow, so this has only the edits that leave a store less to do or to wait for.
+pub(super) fn candidates_for_load(
+    base: &DrawingEdits,
+    graph: &DesignGraph,
+    claim: Option<&SystemClaim>,
+) -> Vec<(u32, DrawingEdits)> {
+    let drawings = Vec::new();
+    let mut list = EditList {
+        base,
+        graph,
+        drawings,
+    };
+    list.remove_replicas(|_| MAJORITY_REPLICAS_MIN);
+    if let Some(claim) = claim {
+        let prices = EditPrice::Consistency..=EditPrice::Leader;
+        list.undo_choices(NODES_SIZE, claim, prices);
+    }
+    list.drawings
 }
 
 /// Returns an edit of the read level for only the read that a claim names, if the design has other reads.

@@ -47,12 +47,14 @@ impl PlaceEdits {
         }
         drawing.boxes[index].settings.set(PARTS, kept.join(", "));
         if is_spelled_out {
-            for part in added {
-                drawing.add_part(&before.id, &part.title).ok()?;
-            }
+            let mut excluded = added.clone();
+            excluded.retain(|it| drawing.add_part(&before.id, &it.title).is_err());
             for part in removed {
                 // A new part may have replaced it.
                 drawing.remove_part(&before.id, &part.title).ok();
+            }
+            for part in excluded {
+                drawing.add_part(&before.id, &part.title).ok()?;
             }
         }
         Some(())

@@ -3,6 +3,7 @@
 use kvorum_design_check::ClaimVerdict;
 
 use crate::fixes::diagnose;
+use crate::invented_faults::invented_fault;
 use crate::{design, explain, search};
 
 /// Each case is a claim, the settings of a store that fails it, words of its cause, and words that the result must not have.
@@ -200,6 +201,55 @@ fn a_replica_that_stays_behind_names_the_missing_repair() {
             "waits for",
         ),
     ]);
+}
+
+#[test]
+fn a_cause_mentions_only_the_faults_of_its_run() {
+    let (fresh, healthy) = ("no stale reads", "no stale reads, without failures");
+    let (writable, concurrent) = (
+        "the store accepts writes on both sides of a partition",
+        "the store keeps both of two concurrent edits",
+    );
+    #[rustfmt::skip]
+    let cases = [
+        ("architecture = 'raft', replication = 4", "highly available", "Keeping four replicas"),
+        ("architecture = 'raft'", writable, "Depending on a leader"),
+        ("architecture = 'raft', read = 'replica'", healthy, "Reading from followers"),
+        ("architecture = 'primary', nodes = 3", fresh, "Asynchronous replication"),
+        ("replication = 2", "highly available", "Keeping only two replicas"),
+        ("write = 1", healthy, "The small write quorum"),
+        ("conflict = 'lww'", concurrent, "Last write wins"),
+    ];
+    for (settings, claim, name) in cases {
+        let store = format!("db = {{ kind = 'store', {settings} }}");
+        let result = diagnose(&design("users -> db", &store), claim);
+        let cause = result.account.cause.as_ref().expect(settings);
+        assert!(cause.name.starts_with(name), "{settings}: {cause:?}");
+        assert_eq!(invented_fault(&result), None, "{}", explain(&result));
+    }
+}
+
+#[test]
+fn a_cart_that_runs_as_a_counter_has_one_cause_and_no_numbers_as_values() {
+    let graph = crate::design_with(
+        "users -> db",
+        "db = { kind = 'redis-cluster', nodes = 6 }",
+        "operations = { add = 'add', checkout = 'read' }",
+    );
+    let result = diagnose(&graph, "no stale reads, even with a zone down");
+    let steps = Vec::from_iter(result.steps.iter().map(|it| it.caption.as_str())).join(" ");
+    assert!(steps.contains("loses its copy of add request #"), "{steps}");
+    let is_number = |word: &&str| word.trim_end_matches(['.', ',']).parse::<u32>().is_ok();
+    let words = Vec::from_iter(steps.split(' '));
+    let mut values = words
+        .windows(2)
+        .filter(|it| ["loses", "has", "had"].contains(&it[0]));
+    assert!(!values.any(|it| is_number(&it[1])), "{steps}");
+    let summary = result.summary();
+    assert!(
+        summary.contains("Asynchronous replication caused it") && !summary.contains("memory"),
+        "{summary}"
+    );
 }
 
 #[test]

@@ -72,11 +72,19 @@ pub(crate) fn diagnose(graph: &DesignGraph, claim: &str) -> CheckResult {
 
 /// Returns the advice for the first claim, and the edited drawing.
 pub(crate) fn fix_for(written: &DesignDrawing, claims: &[&str]) -> Option<(String, DesignDrawing)> {
+    fix_for_goals(written, claims, &[0])
+}
+
+fn fix_for_goals(
+    written: &DesignDrawing,
+    claims: &[&str],
+    failed: &[usize],
+) -> Option<(String, DesignDrawing)> {
     let graph = written.read().expect("the drawing must be valid");
     let parse = |it: &&str| SystemClaim::parse(it, &graph).expect("the claim must be valid");
     let claims = Vec::from_iter(claims.iter().map(parse));
     let design = ClaimedGraph(graph, claims, DrawingEdits::new(written));
-    let fix = find_fix(&design, 0, &[], &CheckEffort::default(), &mut || {})?;
+    let fix = find_fix(&design, failed, &CheckEffort::default(), &mut |_| {})?;
     Some((fix.design.2.to_string(), fix.design.drawing().clone()))
 }
 
@@ -163,7 +171,7 @@ fn a_setting_comes_before_a_part() {
         (
             "highly available",
             "architecture = 'raft', replication = 4",
-            "set replication = \"5\" on db",
+            "set replication = \"3\" on db",
         ),
         (
             "no stale reads, even with a zone down",
@@ -245,6 +253,31 @@ fn a_fix_keeps_another_claim_if_it_can() {
     let advice = |claims| fix_for(&written, claims).unwrap().0;
     assert_eq!(advice(&claims[..1]), "set read = \"quorum\" on db");
     assert_eq!(advice(&claims), "set write = \"quorum\" on db");
+}
+
+#[test]
+fn the_fix_that_leaves_the_fewest_failures_wins() {
+    let written = store("replication = 2, read = 1, write = 1");
+    let claims = [
+        "no stale reads, without failures",
+        "a write outlives the node that acknowledged it",
+    ];
+    let advice = |failed| fix_for_goals(&written, &claims, failed).unwrap().0;
+    assert_eq!(advice(&[0]), "set read = \"quorum\" on db");
+    assert_eq!(advice(&[0, 1]), "set write = \"quorum\" on db");
+}
+
+#[test]
+fn a_store_that_gives_up_its_leader_gets_the_parts_that_replace_it() {
+    let claims = [
+        "the store accepts writes on both sides of a partition",
+        "a write outlives the node that acknowledged it",
+    ];
+    let (advice, _) = fix_for(&store("parts = ['Raft per partition']"), &claims).unwrap();
+    assert!(
+        advice.contains("Sloppy quorums") && advice.contains("remove the part"),
+        "{advice}"
+    );
 }
 
 #[test]

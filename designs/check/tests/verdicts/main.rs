@@ -14,6 +14,7 @@ mod full_size;
 mod generated;
 mod generator;
 mod instructions;
+mod invented_faults;
 mod lag;
 mod mistakes;
 mod named_data;

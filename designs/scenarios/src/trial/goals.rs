@@ -1,19 +1,17 @@
 //! Presents a design file, its claims and its requirements to the judge and to the search for fixes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use kvorum_design::{
-    DesignDrawing, DesignGraph, SystemClaim, SystemGuarantee, WrittenSettings, to_settings,
-};
+use kvorum_design::{DesignDrawing, DesignGraph, SystemClaim, capitalize};
 use kvorum_design_check::{
     CheckContext, CheckEffort, CheckResult, DesignFix, DrawingEdits, EditableDesign, FaultClass,
-    FixableDesign, GoalPriority, SettingEdit, check, find_fix, find_shared_fix, join_with_and,
+    FixableDesign, GoalPriority, check, find_fix, join_with_and,
 };
 use kvorum_estimator::Catalog;
 
 use super::{ClaimVerdict, SearchProgress, VerifiedCure, cure_edits};
 use crate::design::Design;
-use crate::requirements::{RequirementCheck, reference_design, scenario_twists};
+use crate::requirements::{RequirementCheck, RequirementTest};
 use crate::scenario::Scenario;
 
 #[derive(Clone, Debug)]
@@ -116,170 +114,49 @@ impl<'a> DesignUnderTest<'a> {
     }
 
     /// Returns the fix of each failed goal that has one. All of the fixes offer the same edits.
-    pub(super) fn find_cures(
+    pub fn find_cures(
         &self,
         failed: &[usize],
         progress: &mut dyn FnMut(SearchProgress),
     ) -> BTreeMap<usize, VerifiedCure> {
-        let mut cures = BTreeMap::new();
-        if let &[goal] = failed {
-            cures.extend(self.fix(goal, progress).map(|it| (goal, it.0)));
-            return cures;
-        }
-        if failed.is_empty() {
-            return cures;
-        }
-        let sizes = self.reference_sizes();
-        let (mut runs, effort) = (vec![0; self.goals.len()], self.effort.clone());
-        let (fixed, costly) = find_shared_fix(self, failed, &sizes, &effort, &mut |goal| {
-            runs[goal] += 1;
+        let mut counts = vec![0; self.goals.len()];
+        let fix = find_fix(self, failed, &self.effort, &mut |goal| {
+            counts[goal] += 1;
             progress(SearchProgress {
                 claim: self.goals[goal].name().to_owned(),
                 curing: true,
-                runs: runs[goal],
+                runs: counts[goal],
             });
         });
-        let mut cured = Vec::new();
-        if let Some(fixed) = &fixed {
-            for &goal in failed {
-                let result = fixed.check_goal(
-                    goal,
-                    effort.clone(),
-                    &mut count_runs(self.goals[goal].name(), true, progress),
-                );
-                cured.extend((result.status == ClaimVerdict::Holds).then_some((goal, result.runs)));
-            }
-            let (before, after, edits) = (self.drawing(), fixed.drawing(), &fixed.written);
-            for &(goal, runs) in &cured {
-                let text = match (cured[0].0, cured.len() - 1) {
-                    (first, _) if first != goal => self.refer_to_fix(first),
-                    (_, 0) => format!("The claim holds if you {edits}."),
-                    (_, more) => format!("This claim and {more} more hold if you {edits}."),
-                };
-                let cure = VerifiedCure {
-                    text,
-                    changes: cure_edits(before, after),
-                    breaks: None,
-                    runs,
-                };
-                cures.insert(goal, cure);
-            }
-        }
-        // A fix that breaks something else is still described, but only one set of edits is offered.
-        let mut base = fixed.unwrap_or_else(|| self.clone());
-        base.written = DrawingEdits::new(base.drawing());
-        for goal in costly {
-            if cures.contains_key(&goal) {
-                continue;
-            }
-            let Some((mut cure, design)) = base.fix(goal, progress) else {
-                continue;
-            };
-            if cures.is_empty() {
-                for &other in failed.iter().filter(|it| **it != goal) {
-                    let count = &mut count_runs(self.goals[other].name(), true, progress);
-                    let result = design.check_goal(other, effort.clone(), count);
-                    if result.status == ClaimVerdict::Holds {
-                        let (text, runs) = (self.refer_to_fix(goal), result.runs);
-                        cures.insert(
-                            other,
-                            VerifiedCure {
-                                text,
-                                runs,
-                                ..cure.clone()
-                            },
-                        );
-                    }
-                }
-            } else {
-                cure.changes.clear();
-            }
-            if let Some(&(first, _)) = cured.first() {
-                let name = self.goals[first].name();
-                cure.text = format!("Apply the fix for \"{name}\" first. {}", cure.text);
-            }
-            cures.insert(goal, cure);
-        }
-        cures
+        fix.map(|it| self.describe_fix(&it)).unwrap_or_default()
     }
 
-    fn refer_to_fix(&self, goal: usize) -> String {
-        format!(
-            "The fix for \"{}\" fixes this too.",
-            self.goals[goal].name()
-        )
-    }
-
-    /// Returns the numbers of nodes in the scenario's model answers, as edits for a design that fails under load.
-    fn reference_sizes(&self) -> Vec<WrittenSettings> {
-        let Some(scenario) = self.design.as_ref().map(|it| it.scenario) else {
-            return Vec::new();
+    /// The first goal that a fix is for words it, with the claims that it breaks. The others refer to that one.
+    fn describe_fix(&self, fix: &DesignFix<Self>) -> BTreeMap<usize, VerifiedCure> {
+        let (edits, name) = (&fix.design.written, |goal: usize| self.goals[goal].name());
+        let broken = Vec::from_iter(fix.broken.iter().map(|&it| format!("\"{}\"", name(it))));
+        let price = match &broken[..] {
+            [] => String::new(),
+            [only] => format!(" But then {only} fails."),
+            all => format!(" But then {} fail.", join_with_and(all)),
         };
-        let texts =
-            (0..=scenario_twists(scenario).count()).map(|it| reference_design(scenario, it));
-        let designs = texts.filter_map(|it| Design::read_for(scenario, &it).ok());
-        let counts = BTreeSet::from_iter(designs.map(|it| it.store().nodes));
-        Vec::from_iter(
-            counts
-                .iter()
-                .map(|it| to_settings(&[("nodes", &it.to_string())])),
-        )
-    }
-
-    /// Returns the settings of the model answer's store without its size, if it has another architecture.
-    fn reference_store(&self) -> Option<WrittenSettings> {
-        let design = self.design.as_ref()?;
-        let model =
-            Design::read_for(design.scenario, &reference_design(design.scenario, 0)).ok()?;
-        let graph = model.to_graph(self.catalog).ok()?;
-        let store = &graph.boxes[graph.main_store()?];
-        let architecture = store.as_store()?.architecture;
-        let own = self.graph.boxes[self.graph.main_store()?].as_store()?;
-        let mut settings = model.drawing.boxes[model.drawing.box_index(&store.id)?]
-            .settings
-            .clone();
-        settings.retain(|name, _| name != "label" && name != "nodes");
-        settings.insert("architecture".to_owned(), architecture.word().to_owned());
-        (own.architecture != architecture).then_some(settings)
-    }
-
-    /// Returns a goal's fix, and the design after it.
-    fn fix(
-        &self,
-        goal: usize,
-        progress: &mut dyn FnMut(SearchProgress),
-    ) -> Option<(VerifiedCure, Self)> {
-        let progress = &mut count_runs(self.goals[goal].name(), true, progress);
-        let mut search = |hints: &[_]| find_fix(self, goal, hints, &self.effort, progress);
-        // A failed load run suggests no other architecture, which a latency target can need.
-        let is_latency = (self.claim(goal))
-            .is_some_and(|it| matches!(it.guarantee, SystemGuarantee::Latency(_)));
-        let fix = search(&self.reference_sizes())
-            .or_else(|| search(&[self.reference_store().filter(|_| is_latency)?]))?;
-        let text = format!("The claim holds if you {}.", fix.design.written);
-        let changes = cure_edits(self.drawing(), fix.design.drawing());
-        Some((describe_cure(self.goals, &fix, text, changes), fix.design))
-    }
-}
-
-/// Adds the claims that a fix breaks to its description.
-fn describe_cure<D>(
-    goals: &[DesignGoal<'_>],
-    fix: &DesignFix<D>,
-    mut text: String,
-    changes: Vec<SettingEdit>,
-) -> VerifiedCure {
-    let broken = || fix.broken.iter().map(|&it| goals[it].name());
-    let names = Vec::from_iter(broken().map(|it| format!("\"{it}\"")));
-    if !names.is_empty() {
-        let verb = if names.len() == 1 { "fails" } else { "fail" };
-        text += &format!(" But then {} {verb}.", join_with_and(&names));
-    }
-    VerifiedCure {
-        text,
-        changes,
-        breaks: broken().next().map(str::to_owned),
-        runs: fix.runs,
+        let first = fix.runs.keys().next().copied().unwrap_or_default();
+        let describe = |(&goal, &runs): (&usize, &u32)| {
+            let text = match fix.runs.len() - 1 {
+                _ if goal != first => format!("The fix for \"{}\" fixes this too.", name(first)),
+                0 => format!("The claim holds if you {edits}.{price}"),
+                more => format!("This claim and {more} more hold if you {edits}.{price}"),
+            };
+            let cure = VerifiedCure {
+                text,
+                instruction: capitalize(&format!("{edits}.{price}")),
+                changes: cure_edits(self.drawing(), fix.design.drawing()),
+                breaks: fix.broken.first().map(|&it| name(it).to_owned()),
+                runs,
+            };
+            (goal, cure)
+        };
+        fix.runs.iter().map(describe).collect()
     }
 }
 
@@ -335,6 +212,10 @@ impl FixableDesign for DesignUnderTest<'_> {
             DesignGoal::Claimed(_) => GoalPriority::Essential,
             DesignGoal::Required(_) => GoalPriority::Required,
         }
+    }
+
+    fn limits_cost(&self, goal: usize) -> bool {
+        matches!(self.goals[goal], DesignGoal::Required(it) if matches!(it.test(), RequirementTest::Budget(_)))
     }
 
     fn check_goal(

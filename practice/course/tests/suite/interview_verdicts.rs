@@ -1,7 +1,11 @@
 //! The scenarios' traps fail for their own reason, and the verdicts on a learner's design obey some laws.
 //!
 //! A learner's design is a model answer with one to three mistakes. `tests/run laws` checks 200 of them, `DESIGNS=N` checks
-//! that many, and `SEED=` replays one. `SAVE_DESIGNS=FOLDER` writes them there instead, for the benchmark.
+//! that many, and `SEED=` replays one. An ignored test follows the fixes of the first 40 that have one mistake. With
+//! `SAVE_DESIGNS=FOLDER`, either test writes its designs there instead, for the benchmark.
+
+#[path = "../../../../designs/check/tests/verdicts/invented_faults.rs"]
+mod invented_faults;
 
 use std::collections::BTreeMap;
 
@@ -27,6 +31,10 @@ const SAMPLE_DESIGNS: u64 = 2;
 /// The least fractions of all the designs' failures that name a cause, and of their single mistakes that get a fix.
 const EXPLAINED_MIN: f64 = 0.9;
 const FIXED_MIN: f64 = 0.8;
+/// The number of designs with one mistake whose fixes are followed, the most fixes for each, and how many must then pass.
+const FOLLOWED_DESIGNS: usize = 40;
+const FIXES_MAX: usize = 3;
+const PASSING_DESIGNS_MIN: usize = 36;
 /// The most steps in a counterexample.
 const STEPS_MAX: usize = 25;
 
@@ -249,6 +257,11 @@ fn a_design_that_is_one_setting_from_sound_gets_that_setting() {
             "kind = 'etcd', fencing = true, election = '25s'",
             "set election = \"500ms\" on db.",
         ),
+        (
+            "session",
+            "nodes = 6, conflict = 'lww', read = 1, write = 1",
+            "set ttl = \"30m\" on db.",
+        ),
     ] {
         let found = check_requirements(&one_store(id, store));
         let first = found.iter().find(|it| it.status == Fails).expect(id);
@@ -256,6 +269,20 @@ fn a_design_that_is_one_setting_from_sound_gets_that_setting() {
         assert!(cure.text.ends_with(advice), "{}", cure.text);
         assert!(is_blamed_on_a_choice(first), "{}", first.summary());
     }
+}
+
+#[test]
+fn a_fix_that_adds_a_replica_also_adds_the_fewest_nodes_that_have_room_for_it() {
+    let found = check_requirements(&one_store(
+        "kv",
+        "kind = 'raft', nodes = 36, replication = 2",
+    ));
+    for failure in found.iter().filter(|it| it.status != Holds) {
+        let cure = failure.fix.as_ref().expect(&failure.claim);
+        let values = Vec::from_iter(cure.changes.iter().map(|it| it.value.as_deref()));
+        assert_eq!(values, [Some("57"), Some("3")], "{}", cure.text);
+    }
+    assert!(found.iter().any(|it| it.status == Fails));
 }
 
 #[test]
@@ -476,7 +503,7 @@ fn learners_design(seed: u64) -> (DesignDrawing, Vec<&'static str>) {
     (drawing, made)
 }
 
-fn apply(cure: &VerifiedCure, drawing: &DesignDrawing) -> Design {
+fn apply(cure: &VerifiedCure, drawing: &DesignDrawing) -> DesignDrawing {
     let mut fixed = drawing.clone();
     for change in &cure.changes {
         let Some((id, name)) =
@@ -492,7 +519,7 @@ fn apply(cure: &VerifiedCure, drawing: &DesignDrawing) -> Design {
             (_, None) => drop(drawn.settings.remove(name)),
         }
     }
-    Design::read(&fixed.to_toml()).unwrap()
+    fixed
 }
 
 fn is_load_run(finding: &CheckResult) -> bool {
@@ -631,6 +658,8 @@ fn broken_laws(drawing: &DesignDrawing, found: &[CheckResult]) -> Vec<String> {
         broken.extend(
             absent_cause(&graph, failure).map(|it| format!("{} blames: {it}", failure.claim)),
         );
+        let invented = invented_faults::invented_fault(failure);
+        broken.extend(invented.map(|it| format!("the cause of {} says: {it}", failure.claim)));
         let steps = failure.steps.len();
         broken.extend((steps > STEPS_MAX).then(|| format!("{} has {steps} steps", failure.claim)));
         // A latency's row reports the errors of its operation.
@@ -672,7 +701,7 @@ fn broken_laws(drawing: &DesignDrawing, found: &[CheckResult]) -> Vec<String> {
     }
     let mut cures = found.iter().filter_map(|it| it.fix.as_ref());
     if let Some(cure) = cures.find(|it| !it.changes.is_empty()) {
-        let fixed = apply(cure, drawing);
+        let fixed = Design::read(&apply(cure, drawing).to_toml()).unwrap();
         for (before, after) in found.iter().zip(findings(&fixed, 0, |_| true)) {
             if (before.status == Holds || before.fix.is_some()) && after.status != Holds {
                 broken.push(format!("{} doesn't hold after: {}", after.claim, cure.text));
@@ -682,13 +711,54 @@ fn broken_laws(drawing: &DesignDrawing, found: &[CheckResult]) -> Vec<String> {
     broken
 }
 
+fn number(variable: &str) -> Option<u64> {
+    std::env::var(variable).ok().map(|it| it.parse().unwrap())
+}
+
+/// Writes a design to the folder that `SAVE_DESIGNS` names, and returns whether there is one.
+#[expect(clippy::disallowed_methods, reason = "the benchmark reads real files")]
+fn save_design(seed: u64, drawing: &DesignDrawing, mistakes: &[&str]) -> bool {
+    let Some(folder) = std::env::var_os("SAVE_DESIGNS") else {
+        return false;
+    };
+    let path = std::path::Path::new(&folder).join(format!("{seed}.toml"));
+    let text = format!("# Mistakes: {}\n{}", mistakes.join(", "), drawing.to_toml());
+    std::fs::write(path, text).unwrap();
+    true
+}
+
+#[test]
+#[ignore = "takes several minutes"]
+fn following_the_fixes_of_one_mistake_leads_to_a_pass() {
+    let designs = (0..).map(|seed| (seed, learners_design(seed)));
+    let designs = designs
+        .filter(|it| it.1.1.len() == 1)
+        .take(FOLLOWED_DESIGNS);
+    let mut stuck = Vec::new();
+    for (seed, (mut drawing, mistakes)) in designs {
+        if number("SEED").is_some_and(|it| it != seed) || save_design(seed, &drawing, &mistakes) {
+            continue;
+        }
+        println!("SEED={seed}, {:?} with {mistakes:?}", drawing.scenario);
+        for fixes in 0..=FIXES_MAX {
+            let found = check_requirements(&Design::read(&drawing.to_toml()).unwrap());
+            let open = Vec::from_iter(found.iter().filter(|it| it.status != Holds));
+            let mut cures = open.iter().filter_map(|it| it.fix.as_ref());
+            let cure = cures.find(|it| !it.changes.is_empty());
+            let Some(cure) = cure.filter(|_| fixes < FIXES_MAX) else {
+                stuck.extend(open.first().map(|it| format!("SEED={seed}: {}", it.claim)));
+                break;
+            };
+            println!("    {} don't hold. {}", open.len(), cure.text);
+            drawing = apply(cure, &drawing);
+        }
+    }
+    println!("These don't reach a pass: {stuck:#?}");
+    assert!(stuck.len() <= FOLLOWED_DESIGNS - PASSING_DESIGNS_MIN);
+}
+
 #[test]
 fn the_verdicts_on_learners_designs_obey_the_laws() {
-    let number = |name| {
-        std::env::var(name)
-            .ok()
-            .map(|it| it.parse::<u64>().unwrap())
-    };
     let count = number("DESIGNS").unwrap_or(SAMPLE_DESIGNS);
     let seeds = (0..DESIGNS).one_in((DESIGNS / count.clamp(1, DESIGNS)) as usize);
     let seeds = number("SEED").map_or_else(|| Vec::from_iter(seeds), |it| vec![it]);
@@ -696,10 +766,7 @@ fn the_verdicts_on_learners_designs_obey_the_laws() {
     let (mut broken, mut explained, mut fixed) = (Vec::new(), Vec::new(), Vec::new());
     for seed in seeds {
         let (drawing, mistakes) = learners_design(seed);
-        if let Some(folder) = std::env::var_os("SAVE_DESIGNS") {
-            let path = std::path::Path::new(&folder).join(format!("{seed}.toml"));
-            #[expect(clippy::disallowed_methods, reason = "the benchmark reads real files")]
-            std::fs::write(path, drawing.to_toml()).unwrap();
+        if save_design(seed, &drawing, &mistakes) {
             continue;
         }
         let found = check_requirements(&Design::read(&drawing.to_toml()).unwrap());

@@ -355,7 +355,7 @@ class VerifiedCure:
     text: str
     """A sentence that describes the change."""
     changes: list[SettingEdit]
-    """The lines of the design file to change. This is empty if another fix has to be applied first."""
+    """The lines of the design file to change."""
     breaks: str | None
     """A claim that held before the change and fails after it, if there is one."""
     runs: int

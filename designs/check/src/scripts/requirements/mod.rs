@@ -36,7 +36,7 @@ use super::run_spec::RunSpec;
 use super::store::ScriptedStore;
 use crate::account::ResultAccount;
 use crate::check::CheckContext;
-use crate::choice::{DesignChoice, DesignHarm, EditPrice, find_cause};
+use crate::choice::{DesignChoice, DesignHarm, EditPrice, faults_in_script, find_cause};
 use crate::difference::compare_with_script;
 use crate::effort::{CheckEffort, is_canceled};
 use crate::finding::ClaimVerdict::{self, Fails, Holds, Unknown};
@@ -261,9 +261,13 @@ impl StoreRequirement {
         }
         let expected = DesignHarm::of(SystemGuarantee::Store(StoreClaim(&self.id)));
         let harm = DesignHarm::of_anomaly(self.anomaly_of(told));
+        let faults = faults_in_script(&told.script);
         // The words for a part without a row name that part.
         let is_suspect = |it: &DesignChoice, index| {
-            index == store && it.is_named_cause_of(harm) && it.price != Some(EditPrice::Part)
+            index == store
+                && it.is_named_cause_of(harm)
+                && it.price != Some(EditPrice::Part)
+                && it.why_in_run(&faults).is_some()
         };
         let cause = find_cause(graph, &is_suspect, &mut |changed| {
             play(changed).is_some_and(|it| match it.status {
@@ -271,8 +275,9 @@ impl StoreRequirement {
                 status => status == Holds,
             })
         });
-        if let Some((cause, last)) = cause.zip(told.steps.last_mut()) {
-            last.caption = format!("{} {}", last.caption, cause.choice.why);
+        let why = cause.and_then(|it| it.choice.why_in_run(&faults));
+        if let Some((why, last)) = why.zip(told.steps.last_mut()) {
+            last.caption = format!("{} {why}", last.caption);
         }
     }
 

@@ -22,7 +22,7 @@ public final class VerifiedCure extends DesignRecord {
     }
 
     /**
-     * The lines of the design file to change. This is empty if another fix has to be applied first.
+     * The lines of the design file to change.
      *
      * @return the value
      */
