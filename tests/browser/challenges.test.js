@@ -1,6 +1,7 @@
 // The challenges under `kvorum learn` and as a static site: the main ones in their units, and the system ones on their page.
 // The tests of one mode follow one learner, so each builds on the progress of those before it.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { after, afterEach, before, describe, test } from "node:test";
 import {
   answerChallenge,
@@ -16,12 +17,18 @@ import {
 import { host, showProvisionalResults, staticSite } from "./programs.js";
 import { findFaults } from "./scenes.js";
 import { folder, open, violations } from "./served.js";
-import { deployments } from "./sweeps.js";
+import { deployments, everyKind } from "./sweeps.js";
 
 const HEADING_RULES = ["heading-order", "aria-allowed-role"];
 const COMMON = { stepped: true, serviceWorkers: "block" };
 const PHONE = { ...COMMON, viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 const LAPTOP = { ...COMMON, viewport: { width: 1366, height: 650 } };
+
+const course = readFileSync(new URL("../../lessons/challenges/data/store-course.toml", import.meta.url), "utf8");
+const CHALLENGES = [...course.matchAll(/^\[challenges\.([\w-]+)\]\n([\s\S]*?)\n\n/gm)].map(([, id, entry]) => ({
+  id,
+  entry,
+}));
 
 /** Asserts that the reader can see the middle of an element, or of each line of an inline one, without scrolling. */
 const isInView = async (locator) => {
@@ -216,7 +223,7 @@ for (const isStatic of deployments("served"))
 
     test("one machine fills up, and hash mod N is drawn as a table", async () => {
       await openStep("full-disk");
-      await draws(/full.*writes are rejected/);
+      await draws(/\d+ of 24 requests fail.*full/);
       await solveChallenge(page, "hash mod N");
       await draws("hash(key) mod 6");
       await maps(".os-ring", /hash mod 6.*0 → n1.*5 → n6/);
@@ -276,6 +283,32 @@ for (const isStatic of deployments("served"))
         await isInView(caption().locator("b"));
         await isInView(page.locator(".challenge-goals b"));
       }
+    });
+
+    test("on a phone, a failure's picture and caption are in view at every step", async () => {
+      assert.equal(CHALLENGES.length, 26);
+      // What leaves the picture least room is a long story, and more than one requirement.
+      const kindsOf = ({ entry }) => [
+        `${entry.match(/^story = .*/m)[0].length > 200}, ${entry.match(/^goals = .*/m)[0].includes(",")}`,
+      ];
+      const hidden = [];
+      for (const { id } of everyKind(CHALLENGES, kindsOf)) {
+        await openStep(`${id}&review=1`);
+        const steps = await page.locator(".store-challenge").evaluate((root) => {
+          const position = root.querySelector(".scene-controls input");
+          root.scrollTo(0, 0);
+          return Array.from({ length: Number(position.max) + 1 }, (_, step) => step).filter((step) => {
+            Object.assign(position, { value: step }).dispatchEvent(new Event("input"));
+            const [lines, picture] = [new Range(), root.querySelector(".is-chosen > .scene")];
+            lines.selectNodeContents(root.querySelector(".is-chosen > .scene-caption"));
+            const cover = root.querySelector(".challenge-below:not([hidden])") ?? root.querySelector(".challenge-dock");
+            const [text, above, below, all] = [lines, picture, cover, root].map((it) => it.getBoundingClientRect());
+            return text.height === 0 || text.bottom > below.top || above.top < all.top;
+          });
+        });
+        hidden.push(...steps.map((it) => `${id}, step ${it + 1}`));
+      }
+      assert.deepEqual(hidden, []);
     });
 
     test("a store can't run while a question about the answer is open", async () => {

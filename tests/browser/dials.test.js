@@ -1,7 +1,7 @@
 // The dials: each position is readable on a phone, the slider works by pointer and keyboard, and nothing is called.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findFaults } from "./scenes.js";
+import { findFaults, findUntruths } from "./scenes.js";
 import { open, served, violations } from "./served.js";
 import { mainButton } from "./units.js";
 
@@ -15,6 +15,8 @@ const OTHERS = [
   "06-gossip.html#a-paused-node",
   "07-conflicts.html#a-crdt-for-shopping-carts",
   "09-expiry.html#the-thundering-herd",
+  "10-mock-interview.html#finding-the-bottleneck",
+  "10-mock-interview.html#gray-failures",
 ];
 /** The slider may settle by this many pixels when the window scrolls to the picture. */
 const SHIFT_MAX = 8;
@@ -53,12 +55,18 @@ test("every position is readable on a phone, and Show me goes to the goal", asyn
     const [dial, slider] = [dialOn(page), dialOn(page).getByRole("slider")];
     const { y, height } = await slider.boundingBox();
     assert.ok(y + height <= (await page.locator(".step-buttons").boundingBox()).y, `${address}: the slider is in view`);
+    const cover = await dial.locator(".dial-slider").boundingBox();
+    for (const gauges of await dial.locator("svg:has(.gauge-value)").all()) {
+      const result = await gauges.boundingBox();
+      assert.ok(result.y + result.height <= cover.y, `${address}: the slider covers the result`);
+    }
     for (let at = 0; at < (await dial.locator(".dial-ticks > *").count()); at += 1) {
       // This is an input event without the end of a drag.
       await slider.evaluate((it, at) => Object.assign(it, { value: at }).dispatchEvent(new Event("input")), at);
       assert.ok(Math.abs((await slider.boundingBox()).y - y) <= SHIFT_MAX, `${address}: the slider moves at ${at}`);
       for (const scene of await dial.locator(".scene:has(svg)").all())
         assert.deepEqual(await scene.evaluate(findFaults), [], `${address} at ${at}`);
+      if ((await dial.locator("[data-seat]").count()) > 0) assert.deepEqual(await dial.evaluate(findUntruths), []);
     }
     await page.reload();
     await mainButton(page).getByText("Show me").click();

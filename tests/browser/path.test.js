@@ -328,6 +328,15 @@ onPage("a unit resumes where the learner left it", `${LESSON}#unit-leader`, PHON
   await page.locator('.unit-progress[aria-valuenow="1"]').waitFor({ state: "attached" });
 });
 
+onPage("on a phone, a search leads to a step, and that to its chapter", "03-replication.html", PHONE, async (page) => {
+  assert.equal(await page.locator(".lesson-outline a").last().textContent(), "Deep dives and exercises");
+  await page.locator(".lesson-bar").getByRole("button", { name: "Search" }).click();
+  await page.getByRole("searchbox").fill("heartbeats and timeouts");
+  await page.locator('dialog.search a[href$="06-gossip.html#heartbeats-and-timeouts"]').click();
+  await page.getByRole("button", { name: "Read as a chapter" }).click();
+  await page.locator(".lesson-bar").getByText("Gossip Protocol").first().waitFor();
+});
+
 onPage("the chapter has every step, and leads to the path and back", LESSON, LAPTOP, async (page) => {
   const hiddenSteps = () => page.locator(".lesson-step[hidden]").count();
   assert.equal(await hiddenSteps(), 0);

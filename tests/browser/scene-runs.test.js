@@ -48,7 +48,8 @@ function findRunFaults(runs) {
       position.oninput();
       const shown = player.box.querySelector(".is-chosen");
       // Only a challenge's captions are written for its picture.
-      const found = [...findFaults(shown.querySelector(".scene")), ...(runs[side].goal ? findUntruths(shown) : [])];
+      const untruths = runs[side].goal ? findUntruths(shown, runs[side].result.script) : [];
+      const found = [...findFaults(shown.querySelector(".scene")), ...untruths];
       faults.push(...found.map((it) => `${runs[side].title} ${step + 1}: ${it}`));
     }
   }
@@ -146,6 +147,19 @@ test("a client's partition map leaves room for a leader's messages", async (cont
   const { after } = await runsOf({ id: "fast-reads", answers: ["Add a partition map"] });
   assert.deepEqual(await page.evaluate(findRunFaults, [after[0].run]), []);
   assert.match(await page.locator(".is-chosen .scene-client").textContent(), /map says A/);
+});
+
+test("five replicas keep their values, and a machine keeps its letter when its copy moves", async (context) => {
+  const { page } = await openScenes(context, PHONE);
+  const { before, after } = await runsOf({ id: "zone-outage", answers: ["Set N = 5", "Add zones"] });
+  assert.deepEqual(await page.evaluate(findRunFaults, [after[0].run]), []);
+  assert.deepEqual(await page.evaluate(findRunFaults, [before, after[1].run]), []);
+  const [first, second] = await page
+    .locator(".scene-side")
+    .evaluateAll((sides) =>
+      sides.map((side) => [...side.querySelectorAll("[data-seat]:has(.is-down)")].map((it) => it.dataset.seat).sort()),
+    );
+  assert.deepEqual(second, first);
 });
 
 test("a ring names every node, and the shares add up to 100%", async (context) => {

@@ -32,8 +32,8 @@ export function findFaults(scene) {
 }
 
 /** Returns what a picture and its caption disagree about. It runs in the page. @param {Element} side */
-export function findUntruths(side) {
-  const caption = side.querySelector(".scene-caption")?.textContent ?? "";
+export function findUntruths(side, script = "") {
+  const caption = side.querySelector(".scene-caption, .dial-caption .is-shown")?.textContent ?? "";
   const seats = new Map([...side.querySelectorAll("[data-seat]")].map((it) => [it.getAttribute("data-seat"), it]));
   const labels = [...side.querySelectorAll("svg text")].map((it) => it.textContent).join("|");
   const client = [...side.querySelectorAll(".scene-client")].map((it) => it.textContent).join("|");
@@ -58,10 +58,40 @@ export function findUntruths(side) {
   const current = [...side.querySelectorAll(".scene-chip.is-current:not(.is-struck)")].map((it) =>
     it.textContent.trim(),
   );
-  if (read && current.length > 0 && current.every((it) => it.replace(/.* = /, "") === read) && !caption.includes(read))
+  // A value that has outlived its purpose is still the current one.
+  const isOverdue = /never expires/.test(caption);
+  if (
+    read &&
+    !isOverdue &&
+    current.length > 0 &&
+    current.every((it) => it.replace(/.* = /, "") === read) &&
+    !caption.includes(read)
+  )
     faults.push("a read of the current value is marked as wrong");
   if (/: ok$/.test(side.querySelector(".scene-client .scene-result.is-broken")?.textContent ?? ""))
     faults.push("a success is marked as a failure");
+  const clients = [...side.querySelectorAll(".scene-client")].map((it) => {
+    const [name, request = ""] = [...it.querySelectorAll("text")].map((it) => it.textContent);
+    return { name, request, isCrossed: !!it.querySelector(".scene-mark.is-broken") };
+  });
+  for (const { name, request, isCrossed } of clients.filter((it) => it.request && !it.name.startsWith("Client"))) {
+    const isRead = !/put|add|delete|timeout|error|conflict|ok/.test(request);
+    if (isRead && isCrossed && !caption.toLowerCase().includes(name.toLowerCase()))
+      faults.push(`${name}'s earlier read is marked as wrong`);
+  }
+  if (/\b(A client|Clients) (reads?|writes?|deletes?|keep|add|overwrite)\b/.test(caption) && !/Client/.test(client))
+    faults.push("the caption's client isn't drawn");
+  if (/It should get|value is back|edit is lost|never expires/.test(caption) && !clients.some((it) => it.isCrossed))
+    faults.push("the failure has no cross");
+  if (/ wal=off/.test(script) && /\(log\)|(^|\|)log( only)?($|\|)/.test(labels))
+    faults.push("a store without a log has one");
+  const valuesOf = (seat) => [...(seat?.querySelectorAll(".scene-chip") ?? [])].map((it) => it.textContent).join();
+  for (const [, name, value] of caption.matchAll(/\b([A-Z]) (?:still |now )?has (milk|eggs|tea)\b/g))
+    if (!(valuesOf(seats.get(name)) || labels).includes(value)) faults.push(`${name} is drawn without ${value}`);
+  // The replicas are the lowest row of seats.
+  const heightOf = (seat) => Number(seat.querySelector(".scene-card")?.getAttribute("y"));
+  const row = [...seats.values()].filter((seat, _, all) => all.every((it) => heightOf(it) <= heightOf(seat)));
+  if (row.some(valuesOf) && !row.every(valuesOf)) faults.push("a replica's value is left out");
   const copies = Number(labels.match(/of the (\d+) copies/)?.[1]);
   if (copies > chips.filter((it) => it !== "nothing").length) faults.push("an empty replica counts as a copy");
   // With one copy of each key, the node with the most keys must have the arc that its bar suggests.

@@ -85,6 +85,29 @@ onPage("the five-minute page plays, pauses and changes chapters", OVERVIEW, MOVI
   assert.equal(await countVisible(page, ".overview-bar"), 0);
 });
 
+onPage("the five-minute page fits a phone, stays awake and keeps its chapter", OVERVIEW, PHONE, async (page) => {
+  const menu = page.getByLabel("Chapter", { exact: true });
+  await page.evaluate(() => {
+    navigator.wakeLock.request = async () => {
+      document.body.dataset.awake = "yes";
+      return /** @type {any} */ ({ release: () => delete document.body.dataset.awake });
+    };
+  });
+  for (const [name, selector] of Object.entries({ Play: "body[data-awake]", Pause: "body:not([data-awake])" })) {
+    await page.locator(".overview-bar").getByRole("button", { name }).click();
+    await page.locator(selector).waitFor();
+  }
+  for (let index = 0; index < CHAPTERS; index += 1) {
+    await menu.selectOption({ index });
+    const [chapter, bar] = await Promise.all(
+      [".overview-chapter.is-current", ".destinations"].map((it) => page.locator(it).boundingBox()),
+    );
+    assert.ok(chapter.y + chapter.height <= bar.y, `chapter ${index + 1} ends under the bar`);
+  }
+  await page.reload();
+  assert.equal(await menu.inputValue(), `${CHAPTERS}. Summary`);
+});
+
 onPage("the five-minute page reads without scripts", OVERVIEW, { javaScriptEnabled: false }, async (page) => {
   assert.equal(await countVisible(page, ".overview h2"), CHAPTERS);
   assert.equal(await countVisible(page, ".overview .board"), CHAPTERS);

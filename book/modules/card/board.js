@@ -9,7 +9,7 @@ function fullestWindow(boxes, height) {
   return (Math.min(...fullest.map((it) => it.top)) + Math.max(...fullest.map((it) => it.bottom)) - height) / 2;
 }
 
-/** Downloads the board of a branch. It starts with only the client. @param {Branch} branch @returns {Promise<AnswerBoard>} */
+/** Downloads the board of a branch. It starts with the client and the store's box. @param {Branch} branch @returns {Promise<AnswerBoard>} */
 export async function loadBoard(branch) {
   const [boards] = await Promise.all([file("board"), load("modules/card/board.css")]);
   const box = div("answer-board");
@@ -37,11 +37,12 @@ export async function loadBoard(branch) {
     box,
     draw(marks) {
       for (const shape of shapes) {
-        const { mark = "", neededBy = "" } = shape.dataset;
+        const { mark = "", neededBy = "", until = "" } = shape.dataset;
         const needs = neededBy.split(" ").flatMap((name) => marks[name]?.state ?? []);
         const isKnown = needs.some((state) => state !== "unasked");
         const fallback = needs.length === 0 ? "hidden" : mark || !isKnown ? "unasked" : "said";
-        const state = mark || neededBy ? (marks[mark]?.state ?? fallback) : "said";
+        const isReplaced = until.split(" ").some((name) => marks[name]);
+        const state = mark || neededBy ? (marks[mark]?.state ?? fallback) : isReplaced ? "hidden" : "said";
         if (shape.dataset.state === state) continue;
         shape.dataset.state = state;
         linkTo(shape, state === "missed" ? marks[mark].href : undefined);

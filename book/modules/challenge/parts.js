@@ -83,7 +83,12 @@ export function goalList(goals, watcherOf) {
       "li",
       {},
       element("i", { role: "img", ariaLabel: STATUS_NAMES[status] }),
-      element("b", {}, goal.text, goal.tag ? element("mark", {}, ` ${goal.tag}`) : ""),
+      element(
+        "b",
+        {},
+        goal.text,
+        goal.tag ? element("mark", { className: goal.is_new ? "is-new" : "" }, ` ${goal.tag}`) : "",
+      ),
       detail && !(status === "holds" && goal.is_claim) ? element("small", {}, detail) : "",
       watch ? button(isMet(goal) ? "Watch it pass" : "Watch it fail", watch) : "",
     );

@@ -374,8 +374,21 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   const buttons = element("div", { className: "challenge-buttons" }, main, ...others);
   // The sentence to say and the note on the search are with the requirements, so that a phone has room for the passing run and its caption.
   const [toSay, searchStatus] = [element("div", { className: "challenge-lead is-below" }), element("div")];
-  const coveredPx = () =>
-    (toSay.querySelector("blockquote") ?? stage).getBoundingClientRect().bottom - dock.getBoundingClientRect().top;
+  const coveredPx = () => {
+    const caption = stage.querySelector(".is-chosen > .scene-caption");
+    // A caption's box has room for more lines than it may have.
+    const lines = new Range();
+    if (caption) lines.selectNodeContents(caption);
+    const last = toSay.querySelector("blockquote") ?? (isRendered(caption) ? lines : stage);
+    return last.getBoundingClientRect().bottom - dock.getBoundingClientRect().top;
+  };
+  /** On a phone, the start of the story makes way for a failure's long caption. */
+  const followCaption = () => {
+    if (state === "failed" && !busy)
+      root.scrollBy({ top: Math.max(0, Math.min(Math.ceil(coveredPx()), stage.offsetTop - root.scrollTop)) });
+    showBelow();
+  };
+  stage.addEventListener("scene-step", followCaption, { signal });
   const scrollDown = () => root.scrollBy({ top: Math.min(coveredPx(), root.clientHeight - dock.offsetHeight) });
   const below = button("More ↓", scrollDown, { className: "challenge-below", tabIndex: -1, ariaHidden: "true" });
   // On a phone the dock covers whatever doesn't fit, so a button shows that the run, or the sentence to say, continues under it.
@@ -454,6 +467,9 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
   task("Running your store…", async () => {
     await preview(isSettled ? failing : draft.text);
     if (isSettled) await run();
-  }).then(() => void prepare("judge"));
+  }).then(() => {
+    followCaption();
+    prepare("judge");
+  });
   return () => void watch(playing);
 }

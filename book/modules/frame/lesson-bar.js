@@ -1,13 +1,14 @@
-// The bar above a chapter, with its title and its contents.
-import { element } from "../core/elements.js";
+// The bar above a chapter, with its title, the search and its contents.
+import { button, element } from "../core/elements.js";
 
 /** @param {HTMLElement} section */
 function linkTo(section) {
   const first = /** @type {HTMLElement} */ (section.firstElementChild);
   // The first section of a part can start with the part's heading, followed by its own.
   const heading = first.nextElementSibling?.matches("h3, h4") ? first.nextElementSibling : first;
+  if (first.matches(".lesson-end")) return element("a", { href: `#${first.id}` }, "Deep dives and exercises");
   const title = section.querySelector('[data-vote="opening"]') ? "Make a guess" : heading.textContent;
-  return element("a", { href: `#${first.id}` }, title || "Deep dives and exercises");
+  return element("a", { href: `#${first.id}` }, title ?? "");
 }
 
 /** @param {number} lesson @param {HTMLElement[]} sections */
@@ -28,5 +29,9 @@ export function createLessonBar(lesson, sections) {
     if (outline.open && target instanceof Node && !summary.contains(target)) outline.open = false;
   });
   const name = element("span", {}, `${lesson}. ${sections[0].querySelector("h1")?.textContent}`);
-  return element("div", { className: "lesson-bar" }, element("div", {}, name, outline));
+  // The top bar scrolls away in a chapter.
+  const opener = document.getElementById("open-search");
+  const search = opener && button("", () => opener.click(), { className: "lesson-search", ariaLabel: "Search" });
+  search?.append(...[...(opener?.children ?? [])].map((it) => it.cloneNode(true)));
+  return element("div", { className: "lesson-bar" }, element("div", {}, name, search ?? "", outline));
 }

@@ -35,7 +35,12 @@ export function createUnitBar(showChapter, jumpTo) {
   const exit = element("a", { className: "unit-exit", href: "index.html?path", ariaLabel: "Back to the path" }, cross);
   const [place, title, time] = [element("small"), element("b"), element("span", { className: "unit-time" })];
   const phases = element("nav", { className: "unit-phases", ariaLabel: "Parts of this unit" });
-  const chapter = element("button", { className: "unit-link unit-chapter", onclick: showChapter }, "Read as a chapter");
+  const chapter = element(
+    "button",
+    { className: "unit-link unit-chapter", ariaLabel: "Read as a chapter", onclick: showChapter },
+    element("span", {}, "Read as a "),
+    "chapter",
+  );
   const skip = element("a", { className: "unit-link" }, "I know this");
   for (const links of [skip, phases])
     links.addEventListener("click", (event) => {

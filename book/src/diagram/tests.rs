@@ -165,6 +165,7 @@ fn the_board_of_the_cards_labels_each_mark_once_and_a_chapter_shows_no_marks() {
             assert!(html.contains(&first), "{first}");
         }
         assert!(html.contains(" data-needed-by=\"") && !html.contains("is-new"));
+        assert!(html.contains(" data-until=\"") && html.contains("Key-value store"));
     }
     let marked = html("box plain a 50,20 60x30 \"A\" mark=a for=b,c").unwrap();
     assert_eq!(marked, html("box plain a 50,20 60x30 \"A\"").unwrap());

@@ -251,8 +251,10 @@ fn keep_explanation(frames: &mut [SceneFrame], lens: SceneLens) {
         is_earlier: true,
         ..wire.clone()
     };
-    let is_idle =
-        last.wires.iter().all(|it| it.purpose == WirePurpose::Log) && last.others.is_none();
+    // No request explains where the keys are.
+    let is_idle = lens != SceneLens::Ring
+        && last.wires.iter().all(|it| it.purpose == WirePurpose::Log)
+        && last.others.is_none();
     if let Some(previous) = earlier.last().filter(|_| is_idle) {
         last.wires
             .splice(..0, previous.wires.iter().map(as_earlier));

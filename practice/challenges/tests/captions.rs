@@ -432,7 +432,8 @@ impl Observed {
     }
 
     fn check(&self) -> Result<(), &'static str> {
-        self.check_values()
+        require(!self.caption.is_empty(), "every move has a caption")
+            .and(self.check_values())
             .and(self.check_scene())
             .and(self.check_mechanisms())
             .and(self.check_reasons())
@@ -463,10 +464,7 @@ fn check_game(id: &str, moves: &[String]) -> Result<(), String> {
     let view = play(id, moves);
     let fixed = view.fix.as_ref().map(|it| &it.played);
     for played in [&view.played].into_iter().chain(fixed) {
-        for it in observe(&played.run, &played.node_names)
-            .iter()
-            .filter(|it| !it.caption.is_empty())
-        {
+        for it in observe(&played.run, &played.node_names) {
             it.check()
                 .map_err(|law| format!("{law}: {}\n{:?}\n{:?}", it.caption, it.before, it.after))?;
         }

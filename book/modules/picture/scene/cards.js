@@ -62,9 +62,10 @@ function beliefChip({ node, beliefs, is_down }, { nodes }, { nameOf }) {
   return { text, tone: "work" };
 }
 
-/** Returns the write that a follower has counted toward, if it hasn't applied it yet. @param {ShownNode} node @param {ShownFrame} frame @returns {Chip[] | undefined} */
-function countedEntry({ node, values, log, is_down }, { requests, has_leaders }) {
-  const write = requests.at(-1);
+/** Returns the write that a follower has counted toward, if it hasn't applied it yet. @param {ShownNode} node @param {ShownFrame} frame @param {Cast} cast @returns {Chip[] | undefined} */
+function countedEntry({ node, values, log, is_down }, { requests, has_leaders }, { isCropped }) {
+  // A cropped scene doesn't draw the logs, so its cards keep showing the entry after a read.
+  const write = isCropped ? requests.findLast((it) => it.is_write) : requests.at(-1);
   if (!has_leaders || is_down || !write?.is_write || write.outcome !== "ok" || !write.counted.includes(node)) return;
   const [value] = write.values;
   const isLogged = value?.text
@@ -98,7 +99,7 @@ function chipsOf(node, frame, cast, lines) {
   if (state === "delivered" && values.length > 1 && values.length === lines) return values.map(valueChip);
   const room = lines - (remark ? 1 : 0);
   const held = isAboutOtherKeys(cast.frames) ? [] : values.map(valueChip);
-  const own = countedEntry(node, frame) ?? (isOnlyLogged ? [{ text: "log only", tone: "plain" }] : held);
+  const own = countedEntry(node, frame, cast) ?? (isOnlyLogged ? [{ text: "log only", tone: "plain" }] : held);
   const joined = own.length > room && room > 0 ? [...own.slice(0, room - 1), valuesChip(values.slice(room - 1))] : own;
   return [...joined.slice(0, room), ...(remark ? [remark] : [])];
 }
@@ -144,7 +145,7 @@ export function drawSeat(seat, frame, cast) {
     ...chips.map((it, row) =>
       optional(
         chip(centerOf(seat), y + VALUE_Y + row * CARD_LINE, { ...it, widthMax: width - 2 }),
-        node?.is_down ? isNarrow || !node.is_replica : isNarrow && row > 0,
+        (!!node?.is_down && !node.is_replica) || (isNarrow && row > 0),
       ),
     ),
     node?.timer === undefined ? "" : box(timer, 1.5, "scene-fill scene-timer is-work"),
@@ -171,8 +172,8 @@ function describeRequest({ is_write, outcome, values }, hasResult, isMerged) {
   };
 }
 
-/** Returns a client's name, what it has asked for, and whether it is acting. @param {Seat | undefined} seat @param {ShownFrame} frame @param {boolean} isOver */
-function describeClient(seat, { requests, others, exchange, is_merged }, isOver) {
+/** Returns a client's name, what it has asked for, and whether it is acting. @param {Seat | undefined} seat @param {ShownFrame} frame @param {Cast} cast @param {boolean} isOver */
+function describeClient(seat, { requests, others, exchange, is_merged }, { frames }, isOver) {
   if (exchange) {
     const { name, asked, via, result, isGood } = exchange;
     return { name, via, texts: [asked], result, isGood, isDone: result !== undefined, isActive: true };
@@ -190,19 +191,22 @@ function describeClient(seat, { requests, others, exchange, is_merged }, isOver)
   // A client that the run doesn't name has no story of its own, so its earlier request would only distract.
   if (!request || (name === "Client" && !request.is_new)) return { name, texts: [], isGood: true };
   const isDone = isOver || !request.is_new;
-  return { name, via: request.via, ...describeRequest(request, isDone, is_merged), isDone, isActive: request.is_new };
+  // A later write doesn't make an earlier read wrong, so that keeps the result that it had at the time.
+  const isEarlierRead = !request.is_new && !request.is_write;
+  const told = (isEarlierRead && frames.flatMap((it) => it.requests).find((it) => it.id === request.id)) || request;
+  return { name, via: request.via, ...describeRequest(told, isDone, is_merged), isDone, isActive: request.is_new };
 }
 
 const mapTexts = (/** @type {string} */ node) => [`Client's map says ${node}`, `map says ${node}`];
 
 /** @param {ShownFrame} frame @param {Cast} cast @param {boolean} isOver @param {StepRemarks} remarks */
-export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
+export function drawClients(frame, cast, isOver, { isWrong, isReplyWrong, clientNote }) {
   /** @param {Seat} [seat] */
   const drawOne = (seat) => {
-    const client = describeClient(seat, frame, isOver);
+    const client = describeClient(seat, frame, cast, isOver);
     const { name, via, result, isDone, isActive } = client;
     // What goes wrong inside a node needn't be the fault of the request that the picture still shows.
-    const isGood = client.isGood && !(isWrong && isActive && isOver && !frame.inside);
+    const isGood = client.isGood && !(isActive && isOver && (isReplyWrong || (isWrong && !frame.inside)));
     // A success can be the failure, as when two buyers both get the last item. A red "ok" alone would contradict itself.
     const isWrongSuccess = client.isGood && !isGood && client.texts[0]?.endsWith(": ok");
     const texts = isWrongSuccess ? [`${client.texts[0]} (wrongly)`, "ok (wrongly)"] : client.texts;
@@ -239,7 +243,7 @@ export function drawClients(frame, cast, isOver, { isWrong, clientNote }) {
       verdict(x + width - 4, y + 3),
     );
   };
-  if (cast.lens === "ring" || cast.hasNoClient) return [];
+  if (cast.hasNoClient) return [];
   return cast.clients.length > 0 ? cast.clients.map(drawOne) : [drawOne()];
 }
 

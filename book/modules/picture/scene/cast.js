@@ -10,7 +10,7 @@ const [TOP, TOP_HEIGHT, CLIENT_HEIGHT] = [8, 56, 44];
 const [ROW, ROW_HEIGHT, NOTE_HEIGHT] = [122, 58, 16];
 const [LENS_MARGIN, STRIP_HEIGHT] = [10, 26];
 const [ROW_SEATS_MAX, TOP_SEATS] = [5, 3];
-const RING_ROW = { y: 206, height: 72 };
+const RING_ROW = { y: 204, height: 70 };
 const INSIDE = { x: 2, y: 62, width: WIDTH - 4, height: HEIGHT - 64 };
 
 /** @param {Area} area */

@@ -8,7 +8,6 @@ import {
   firstFitting,
   LINE_HEIGHT,
   label,
-  line,
   mark,
   optional,
   valuesChip,
@@ -33,14 +32,6 @@ function drawBands(seats, row, margin, bottom, tone) {
   });
 }
 
-/** Joins the bands of a group whose seats aren't neighbors. @param {Seat[]} seats @param {Seat[]} row @param {number} margin @param {number} y @param {string} tone */
-const joinBands = (seats, row, margin, y, tone) =>
-  seats.slice(1).flatMap((seat, at) => {
-    const left = seats[at];
-    if (row.indexOf(seat) === row.indexOf(left) + 1) return [];
-    return line(`M${left.x + left.width + margin} ${y}H${seat.x - margin}`, `is-${tone}`);
-  });
-
 /** Shades the replicas that counted toward the client's request. A read also gets the write that it has to overlap. @type {Lens} */
 export function count(frame, { row, area }) {
   // A recording's client keeps showing its latest request.
@@ -60,13 +51,20 @@ export function count(frame, { row, area }) {
     const tone = outcome === "ok" ? "work" : "broken";
     const isOwn = (/** @type {Seat} */ seat) =>
       groups.every((it) => it.request === request || !it.seats.includes(seat));
-    const x = centerOf(seats.find(isOwn) ?? seats[0]);
+    const labeled = seats.find(isOwn) ?? seats[0];
+    const x = centerOf(labeled);
+    // A line between two bands would seem to include the nodes that it passes, so each band has its own label.
+    const firsts = seats.filter((it) => !seats.includes(row[row.indexOf(it) - 1]));
+    const others = firsts.filter((it) => it !== firsts.findLast((first) => first.x <= labeled.x));
     const noun = is_write ? "write" : "read";
     const verb = outcome !== "ok" ? `got ${counted.length} of` : is_write ? "waited for" : "used";
     const action = isNarrow ? (outcome === "ok" ? noun : verb) : `${noun} ${verb}`;
     return [
       ...drawBands(seats, row, isNarrow ? margin / 3 : margin, bottom, tone),
-      ...joinBands(seats, row, isNarrow ? margin / 3 : margin, bottom - 10, tone),
+      ...others.map((it) =>
+        optional(label(centerOf(it), bottom - 10, `is-${tone} is-light`, isNarrow ? noun : `same ${noun}`)),
+      ),
+      " ",
       isLow && groups.length > 1 ? "" : label(x, bottom - 10 - LINE_HEIGHT, `is-${tone} is-light`, action),
       " ",
       label(x, bottom - 10, `is-${tone}`, quorumOf(request, frame)),
@@ -122,12 +120,14 @@ export function copies({ nodes }, { row, area, frames }) {
     return [...drawBands(seats, row, 2, bottom, tone), label(centerOf(seat), bottom - 16, `is-${tone}`, text), " "];
   });
   const replicas = nodes.filter((it) => it.is_replica);
-  const usable = replicas.filter((it) => !it.is_down && it.values.some((it) => it.text !== null)).length;
+  // A node that is only down may come back with its copy.
+  const isWaiting = replicas.some((it) => it.is_down && !it.is_wiped);
+  // A replica answers even if the key has no value yet. It has lost its copy only if it was wiped, and has got none since.
+  const isLost = (/** @type {ShownNode} */ it) => it.is_wiped && it.values.every(({ text }) => text === null);
+  const usable = replicas.filter((it) => !it.is_down && (isWaiting || !isLost(it))).length;
   const counted = replicas.length === 1 ? "1 copy" : `${replicas.length} copies`;
   const total = `${counted} of each key`;
   const isWhole = usable === replicas.length || frames.every((it) => it.requests.length === 0);
-  // A node that is only down may come back with its copy.
-  const isWaiting = replicas.some((it) => it.is_down && !it.is_wiped);
   const state =
     replicas.length === 1
       ? `the only copy is ${isWaiting ? "unreachable" : "lost"}`

@@ -158,7 +158,7 @@ function drawKeys(own, { x, y, width, height, nodes }, countMax) {
 }
 
 /** @type {Lens} */
-export function ring({ ring, others }, cast) {
+export function ring({ ring, requests, others }, cast) {
   if (!ring) return [];
   const { keys, shares, tokens, unit } = ring;
   const all = [...cast.frames, ...(cast.compared ?? [])].flatMap((it) => it.ring ?? []);
@@ -197,9 +197,8 @@ export function ring({ ring, others }, cast) {
   const moved = keys.filter(hasMoved).length;
   // A key with several replicas stays on most of them, so "moved" would overstate it.
   const outcome = keys.some((it) => it.owners.length > 1) ? "keys get a new replica" : "sample keys moved";
-  const [summary, tone] = others?.failures
-    ? [`${others.failures} of ${others.count} writes are rejected`, "broken"]
-    : moved > 0
+  const [summary, tone] =
+    moved > 0
       ? [`${focus.is_new ? `${cast.nameOf(focus.node)} is new: ` : ""}◆ ${moved} of ${keys.length} ${outcome}`, "work"]
       : hasDots || average === 0
         ? [hasDots ? "the dots are only a sample of the keys" : "", "soft"]
@@ -208,12 +207,14 @@ export function ring({ ring, others }, cast) {
             "",
           ];
   if (cast.isCropped && tokens.length > 0) return drawRing(ring, cast, focus);
+  // The client's line takes the place of the summary.
+  const hasClient = !cast.hasNoClient && (!!others || requests.some((it) => it.is_new));
   const averageY = barTop(cast.row[0], average);
   return [
     ...(tokens.length > 0 ? drawRing(ring, cast, focus) : drawRule(ring, cast, all[0].shares.length)),
     ...drawMoves(ring, cast),
     ...cards,
     hasDots || average === 0 ? "" : line(`M0 ${averageY}H${WIDTH}`, "scene-wire is-reply is-thin is-unconfirmed"),
-    summary && label(WIDTH / 2, cast.area.height - 10, `is-${tone}`, summary),
+    summary && !hasClient ? label(WIDTH / 2, cast.area.height - 10, `is-${tone}`, summary) : "",
   ];
 }

@@ -6,8 +6,8 @@ import { createScene } from "./scene.js";
 
 /** How long a step is shown: a base, and more for each character of its caption. */
 const [STEP_MS, CHARACTER_MS] = [1500, 22];
-/** The letters that Rust gives to the nodes that aren't the key's replicas. */
-const OTHER_LETTERS = [..."XYZVUTSQPM"];
+/** The letters that Rust gives to the key's replicas, and to the other nodes. */
+const [REPLICA_LETTERS, OTHER_LETTERS] = [[..."ABCDEFGHIJKL"], [..."XYZVUTSQPM"]];
 const ICONS = {
   Play: "M8 5v14l11-7z",
   Pause: "M7 5h4v14H7zm6 0h4v14h-4z",
@@ -42,10 +42,11 @@ export function showSteps(scene, play, options) {
 
 /**
  * A figure can be too high although the request succeeds, so its step blames no client.
- * @param {{ kind?: string, gauge?: unknown, client_note?: string | null }} step @returns {StepRemarks}
+ * @param {{ kind?: string, gauge?: unknown, client_note?: string | null, badges?: StepBadge[] }} step @returns {StepRemarks}
  */
-export const remarksOn = ({ kind, gauge, client_note }) => ({
+export const remarksOn = ({ kind, gauge, client_note, badges }) => ({
   isWrong: kind === "violation" && !gauge,
+  isReplyWrong: badges?.some((it) => it.place === "client" && it.tone === "bad"),
   clientNote: client_note,
 });
 
@@ -71,18 +72,29 @@ function alignSteps(runs) {
 
 /**
  * Gives a later run's other nodes the letters that they have in the first, so that X is one node in both pictures. A, B and C
- * are the key's replicas in each.
+ * are the key's replicas in each, unless the runs are about which machines have the copies. Then every machine that the first
+ * picture draws keeps its letter.
  * @param {ScenePlay} play @param {ScenePlay} first @returns {ScenePlay}
  */
 function withLettersOf(play, first) {
   const isOther = (/** @type {string} */ name) => OTHER_LETTERS.includes(name);
   if (play === first || play.opening.ring) return play;
+  const isAboutCopies = first.steps[0]?.lens === "copies" && play.names.indexOf("A") === first.names.indexOf("A");
+  const seats = isAboutCopies ? castOf(framesOf(first), first.names, { lens: "copies" }).seats : [];
+  const kept = seats.flatMap((it) => it.nodes.map((node) => first.names[node - 1]));
   const free = OTHER_LETTERS.filter((it) => !first.names.includes(it));
-  const names = play.names.map((name, at) =>
-    !isOther(name) ? name : isOther(first.names[at]) ? first.names[at] : (free.shift() ?? `n${at + 1}`),
-  );
+  const freeForReplicas = REPLICA_LETTERS.filter((it) => !kept.includes(it));
+  const names = play.names.map((name, at) => {
+    if (kept.includes(first.names[at]) || (isOther(name) && isOther(first.names[at]))) return first.names[at];
+    return (isOther(name) ? free.shift() : isAboutCopies ? freeForReplicas.shift() : name) ?? `n${at + 1}`;
+  });
   const rename = (/** @type {string} */ text) =>
-    text.replace(/\b[A-Z]\b/g, (name) => names[play.names.indexOf(name)] ?? name);
+    text
+      .replace(/\b[A-Z]\b/g, (name) => names[play.names.indexOf(name)] ?? name)
+      .replace(/\b[A-Z](, [A-Z])* and [A-Z]\b/g, (list) => {
+        const sorted = list.split(/, | and /).sort();
+        return list.replace(/[A-Z]/g, () => sorted.shift() ?? "");
+      });
   const steps = play.steps.map((it) => ({ ...it, claim: it.claim && rename(it.claim), caption: rename(it.caption) }));
   return { ...play, names, steps };
 }
@@ -116,8 +128,8 @@ function createSide({ title, detail, result, play }, other) {
     show(index, isAnimated) {
       const { claim, caption: text, frame } = play.steps[index];
       const isRepeated = frame.wires.some((it) => it.is_earlier && it.request !== null);
-      const note = result.steps[index - Number(isRepeated)].client_note;
-      if (index !== shown) show(index, isAnimated, remarksOn({ ...result.steps[index], client_note: note }));
+      const { client_note, badges } = result.steps[index - Number(isRepeated)];
+      if (index !== shown) show(index, isAnimated, remarksOn({ ...result.steps[index], client_note, badges }));
       if (index !== shown) caption.replaceChildren(claim ? element("b", {}, `${claim} `) : "", text);
       shown = index;
     },
@@ -125,7 +137,8 @@ function createSide({ title, detail, result, play }, other) {
 }
 
 /**
- * Plays one run, or two whose steps come from the same script. A narrow screen shows the last, and has a switch.
+ * Plays one run, or two whose steps come from the same script. A narrow screen shows the last, and has a switch. Each step sends
+ * the event `scene-step`.
  * @param {ComparedRun[]} runs @param {HTMLElement[]} tabs The host's own buttons, which follow that switch.
  */
 export function createRunPlayer(runs, ...tabs) {
@@ -155,6 +168,7 @@ export function createRunPlayer(runs, ...tabs) {
     for (const [at, side] of sides.entries()) side.show(positions[index][at], isAnimated);
     [position.value, counter.textContent] = [`${index}`, `Step ${index + 1} of ${last + 1}`];
     box.classList.toggle("is-at-end", index === last);
+    box.dispatchEvent(new Event("scene-step", { bubbles: true }));
     setIcon(toggle, isPlaying ? "Pause" : "Play");
     const length = sides[sides.length - 1].caption.textContent?.length ?? 0;
     if (isPlaying) timer = window.setTimeout(() => show(index + 1, true), STEP_MS + CHARACTER_MS * length);

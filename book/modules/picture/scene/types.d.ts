@@ -81,7 +81,7 @@ interface Cast extends CastOptions {
 type Lens = (frame: ShownFrame, cast: Cast) => (SVGElement | string)[];
 
 /** What a judge has said about a step. */
-type StepRemarks = { isWrong?: boolean; clientNote?: string | null };
+type StepRemarks = { isWrong?: boolean; isReplyWrong?: boolean; clientNote?: string | null };
 
 /** A requirement's run on one store. `detail` follows the title. */
 type TitledRun = { title: string; detail: string; result: StoreStory };

@@ -14,7 +14,7 @@ const MECHANISMS = {
   handoff: "hint",
   repair: "read repair",
   sync: "anti-entropy",
-  log: "log",
+  log: "copy",
   copy: "copy",
   gossip: "gossip",
 };

@@ -326,7 +326,7 @@ fn replay_with_fix(
     let mut game = Game::start(puzzle, &fix.store, seed)?;
     game.play_all(won.moves.iter().map(String::as_str))?;
     // These captions leave out the goal, which the learner has already reached.
-    let mut run = game.experiment.to_run();
+    let run = game.experiment.to_run();
     let difference = run.first_difference(&won.experiment.to_run(), &game.experiment.names);
     let (changed, difference) = difference.unzip();
     let verdict = match game.is_won {
@@ -338,9 +338,6 @@ fn replay_with_fix(
         difference.unwrap_or_default(),
         verdict.to_owned(),
     ];
-    if fix.is_secret {
-        run.moves.iter_mut().for_each(|it| it.caption.clear());
-    }
     Ok(Some(PuzzleFix {
         played: PuzzleRun {
             node_names: game.node_names(),

@@ -72,10 +72,14 @@ impl StoreRun<'_> {
     }
 
     pub(super) fn write(&mut self, value: &str, via: &str, must_succeed: bool) -> Played {
+        self.write_as("client", value, via, must_succeed)
+    }
+
+    fn write_as(&mut self, device: &str, value: &str, via: &str, must_succeed: bool) -> Played {
         let key = self.key.clone();
         self.begin_step(
             "step",
-            &format!("A client writes {key} = {value} through {via}."),
+            &format!("A {device} writes {key} = {value} through {via}."),
         );
         let mut options = self.replacing();
         // Without its idempotency key, each retry of a write that times out would leave another sibling.
@@ -475,7 +479,7 @@ impl StoreRun<'_> {
         }
         self.value = Some("eggs".to_owned());
         self.act("run 500ms")?;
-        self.write("tea", &self.contact().to_string(), true)?;
+        self.write_as("laptop", "tea", &self.contact().to_string(), true)?;
         self.name_client("laptop");
         self.act("run 500ms")?;
         self.begin_step(
