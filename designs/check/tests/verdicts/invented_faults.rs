@@ -6,7 +6,7 @@ use kvorum_design_check::CheckResult;
 const FAULT_WORDS: [(&[&str], &[&str]); 3] = [
     (
         &["network partition", "cut off"],
-        &["partition", "cut off", "isolate", "unreachable", "separat"],
+        &["partition", "cut off", "isolate", "unreachable", "network"],
     ),
     (&["clock"], &["clock"]),
     (
