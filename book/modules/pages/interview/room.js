@@ -436,6 +436,7 @@ export const showRoom = (first, signal) => {
   let taskShown = new AbortController();
   signal.addEventListener("abort", () => taskShown.abort());
   let [turn, lineCount, runCount] = ["", Math.max(0, first.said.length - 1), 0];
+  let hidFix = false;
 
   const drawTask = () => {
     taskShown.abort();
@@ -508,7 +509,8 @@ export const showRoom = (first, signal) => {
     const hidesFix = step.kind === "mend" && interview.offers_fixes;
     const nextTurn = [turnOf(interview), !!hookedReview(), awaitsRun, hidesFix].join();
     const isNew = nextTurn !== turn;
-    const isSameRevision = step.kind === "mend" && turn.startsWith(turnOf(interview));
+    const hasNewFix = hidFix && step.kind === "mend";
+    hidFix = hidesFix;
     if (isNew || said.length > lineCount) {
       conversation.classList.remove("is-read");
       voice.speak(spoken(interview, lineCount));
@@ -516,7 +518,7 @@ export const showRoom = (first, signal) => {
     [turn, lineCount] = [nextTurn, said.length];
     if (!isNew) return;
     // A run that has just failed, or whose fix has just appeared, stays in view, although the candidate can revise the design.
-    const showsFailure = isSameRevision || (hasNewRun && step.kind === "mend" && !step.twist);
+    const showsFailure = hasNewFix || (hasNewRun && step.kind === "mend" && !step.twist);
     if (["design", "run", "mend"].includes(step.kind) && !awaitsRun && !showsFailure) room.showView("board");
     drawTask();
   };

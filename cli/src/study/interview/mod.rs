@@ -21,7 +21,6 @@ mod partner;
 mod reader;
 mod report;
 mod review;
-mod run;
 mod show_me;
 
 use std::io::Write as _;
