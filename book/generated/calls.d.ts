@@ -1844,7 +1844,7 @@ type StoreStory = {
   steps: Array<RequirementStep>;
   /** The mechanism that its scene shows. */
   lens?: SceneLens | null;
-  /** Its ID in `requirements.toml`, if it is told in place of the run that decides. */
+  /** Its ID in `requirements.toml`, if it replaces the run that decides. */
   id?: string | null;
 };
 

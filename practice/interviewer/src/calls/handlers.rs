@@ -36,7 +36,7 @@ pub(super) enum InterviewRunReply<'a> {
     Interview(Box<InterviewState<'a>>),
     /// The reply to `provisional` or `full`.
     Searched {
-        run: Option<InterviewRun<'a>>,
+        run: Option<Box<InterviewRun<'a>>>,
     },
     /// The reply to `check`.
     Checked {},

@@ -78,6 +78,7 @@ pub(super) fn search<'a>(
         }
     }
     let run = view::describe_unrecorded_run(copy);
+    let run = run.map(Box::new);
     Ok(InterviewRunReply::Searched { run })
 }
 

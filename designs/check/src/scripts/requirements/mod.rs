@@ -119,7 +119,7 @@ pub struct StoreStory {
     /// The mechanism that its scene shows.
     #[serde(default)]
     pub lens: Option<SceneLens>,
-    /// Its ID in `requirements.toml`, if it is told in place of the run that decides.
+    /// Its ID in `requirements.toml`, if it replaces the run that decides.
     #[serde(default)]
     pub id: Option<String>,
     #[serde(skip)]
