@@ -301,11 +301,14 @@ fn a_list_adds_each_entry_and_the_name_of_a_design_adds_nothing() {
             "sstables, compaction, bloom filters",
         ),
         ("Dynamo with read repair", "read repair"),
+        ("RF=3", "replication"),
     ] {
         assert_eq!(parts(&draw(words)).join(", "), expected, "{words}");
     }
     let reply = answer_from_memory(&empty_store(), "wal, xyzzy", 1).message;
     assert!(reply.contains("\"xyzzy\" isn't a part's name"), "{reply}");
+    let reply = answer_from_memory(&empty_store(), "rf = 5", 3).message;
+    assert!(reply.contains("5 copies"), "{reply}");
     let reply = answer_from_memory(&empty_store(), "zones, raft", 4).message;
     assert!(!reply.contains("nothing to do"), "{reply}");
     let removed = answer_from_memory(&draw("wal, ring, ttl"), "remove the wal and the ring", 1);

@@ -239,7 +239,7 @@ fn a_run_that_ends_with_a_failed_write_is_an_outage_with_the_cause_of_one() {
     let run = failed[0].result.story.as_ref().unwrap();
     let caption = &run.steps.last().unwrap().caption;
     assert!(
-        caption.contains("One unreachable replica then stops the request"),
+        caption.contains("so one unreachable replica stops it"),
         "{caption}"
     );
     // The store has idempotency keys, so the client's retries must not become siblings.

@@ -45,6 +45,19 @@ fn the_named_cause_is_that_of_the_run_shown_and_not_another_flaw() {
     assert!(!cause.choice.why.contains("write"), "{cause:?}");
 }
 
+/// A caption shows a reason without its choice's name.
+#[test]
+fn no_reason_opens_by_pointing_back_to_its_name() {
+    for choice in design_choices() {
+        let opening = choice.why.split([',', '.']).next().unwrap_or_default();
+        let words = Vec::from_iter(opening.split(' '));
+        let points_back = ["It", "They", "That", "This", "Those"].contains(&words[0])
+            || words.contains(&"then")
+            || opening == "Without them";
+        assert!(!points_back, "{}", choice.why);
+    }
+}
+
 #[test]
 fn each_flaw_of_a_store_gets_its_own_name() {
     let fresh = "no stale reads, without failures";

@@ -497,9 +497,9 @@ fn no_wrong_or_negated_answer_passes() {
     assert!(flaws.is_empty(), "{}", flaws.join("\n"));
 }
 
-/// The reply to hedged reads says this.
+/// The story and the reply to hedged reads say this.
 #[test]
-fn hedging_after_the_usual_p99_is_too_slow_for_a_dead_node() {
+fn hedging_after_the_usual_p99_only_just_meets_the_goal_of_a_dead_node() {
     let text = Learner::default().open("dead-node").opening().text;
     let script = judge_store(&text, &["outage"], &fully())
         .unwrap()
@@ -509,16 +509,20 @@ fn hedging_after_the_usual_p99_is_too_slow_for_a_dead_node() {
         .unwrap()
         .script;
     let lines = Vec::from_iter(script.lines().filter_map(|it| it.split(" -> ").next()));
-    let hedged = lines.join("\n").replace("cluster ", "cluster hedge=4ms ");
-    let (_, results) = kvorum::script::run_typed("", &hedged, &Default::default()).unwrap();
-    let p99_ms = Vec::from_iter(results.iter().filter_map(|it| match it {
-        StepResult::Load(report) => Some(report.latency?.1.as_secs_f64() * 1e3),
-        _ => None,
-    }));
+    let measure = |cluster: &str| {
+        let script = lines.join("\n").replace("cluster ", cluster);
+        let (_, results) = kvorum::script::run_typed("", &script, &Default::default()).unwrap();
+        Vec::from_iter(results.iter().filter_map(|it| match it {
+            StepResult::Load(report) => Some(report.latency?.1.as_secs_f64() * 1e3),
+            _ => None,
+        }))
+    };
+    assert_eq!(measure("cluster "), measure("cluster hedge=20ms "));
+    let p99_ms = measure("cluster hedge=4ms ");
     let [_, usual, outage] = p99_ms[..] else {
         panic!("{p99_ms:?}")
     };
-    assert!(usual.round() == 4.0 && outage > 10.0, "{p99_ms:?}");
+    assert_eq!([usual.round(), outage.ceil()], [4.0, 11.0], "{p99_ms:?}");
 }
 
 #[test]
