@@ -88,6 +88,7 @@ for (const [device, colorScheme] of /** @type {const} */ ([
       await page.keyboard.press("Enter");
       await inPhase(page, "ticking");
       assert.deepEqual(await marksIn(page, "ticked"), []);
+      await shows(page, ".card-note", "Any points that you don't tick are due tomorrow.");
       await page.keyboard.type("12");
       for (const key of ["Tab", "Tab", "Space"]) await page.keyboard.press(key);
       await page.reload();
@@ -169,7 +170,7 @@ asNewLearner("a skipped card is due at once, and Review asks it", LAPTOP, async 
   await press(page, "Skip");
   await shows(page, ".unit-standing", "units learned");
   await go(page, "index.html?path");
-  await page.getByRole("link", { name: "Review 1 card" }).click();
+  await page.getByRole("link", { name: "Review what's due" }).click();
   await shows(page, ".speaking-bar", "you skipped it");
   await answerCard(page);
   assert.equal((await study(page, "path")).due_cards, 0);

@@ -138,6 +138,12 @@ onPage(
 onPage("the two-hour path starts on the home page, and has an ending", "index.html", PHONE, async (page) => {
   await page.getByRole("link", { name: "I only have two hours" }).click();
   await shows(page, ".path-unit", "Skipped");
+  await shows(page, ".path-learned", "0 of 12 units learned");
+  await page.goto(`${server.home}${LESSON}#end-replicas`);
+  await shows(page, ".unit-bar", "Two-hour path: 5 of 12");
+  await shows(page, ".unit-standing", "0 of 12 units learned");
+  await page.getByRole("link", { name: "Back to the path" }).click();
+  await shows(page, ".path-unit", "Skipped");
   await page.evaluate(async () => {
     const study = (name, sent) => window.kvorum.modules["core/call.js"].call(`study/${name}`, sent);
     for (const { id: unit } of (await study("path")).units.filter(({ is_short }) => is_short)) {
@@ -151,10 +157,76 @@ onPage("the two-hour path starts on the home page, and has an ending", "index.ht
   await page.locator(".path-next", { hasText: "Your interview so far" }).getByText("Continue").click();
   const main = page.locator('.card[aria-busy="false"] [data-main], .card-buttons a');
   while ((await main.innerText()) !== "Continue") await main.click();
-  await page.getByRole("link", { name: "Leave this round" }).click();
+  await main.click();
   await shows(page, ".path-farewell", "You have finished the two-hour path");
+  assert.equal(await page.locator(".path-farewell .kv-button:not(.plain)").innerText(), "Cheat sheet");
+  await shows(page, ".path-plan", "of skipped units");
   assert.doesNotMatch(await page.locator(".path").innerText(), /Skipped/);
-  await page.getByRole("button", { name: "Take the whole path" }).waitFor();
+  const [play, store] = await Promise.all(
+    [".path-play", ".path-answer .path-flip"].map((it) => page.locator(it).boundingBox()),
+  );
+  assert.equal(play.y, store.y);
+  await page.getByRole("button", { name: "Take the whole path" }).click();
+  await shows(page, ".path-learned", "of 30 units learned");
+  await page.goto(`${server.home}${LESSON}#end-replicas`);
+  await shows(page, ".unit-bar", "Unit 8 of 30");
+});
+
+onPage("a crowded plan counts its done units, and has no two-hour ending", "index.html?path", LAPTOP, async (page) => {
+  await page.evaluate(async () => {
+    const study = (name, sent) => window.kvorum.modules["core/call.js"].call(`study/${name}`, sent);
+    await study("plan", { date: "today", minutes: 30 });
+    for (const { id: unit } of (await study("path")).units.filter(({ is_short }) => is_short)) {
+      const { id, seed } = (await study("next", { mode: "unit", unit })).question;
+      await study("answer", { id, seed, answer: null });
+    }
+    for (const { id } of (await study("path")).today) await study("plan", { put_off: id });
+  });
+  await page.reload();
+  await shows(page, ".path-learned", "12 done · 0 of 30 units learned");
+  const path = await readPath(page);
+  assert.ok(path.is_short_first && path.is_day_done);
+  assert.equal(await page.locator(".path-farewell").textContent(), "");
+});
+
+onPage("a phone's first screen has the tour's buttons and the two-hour path", "index.html", PHONE, async (page) => {
+  const bar = await page.locator(".destinations").boundingBox();
+  const isAboveBar = async (name) => {
+    const { y, height } = await page.getByText(name, { exact: true }).boundingBox();
+    assert.ok(y + height <= bar.y, `'${name}' ends at ${y + height} px, and the tab bar starts at ${bar.y} px`);
+  };
+  for (const name of ["I only have two hours", "Crash a node"]) await isAboveBar(name);
+  await page.getByRole("button", { name: "Crash a node" }).click();
+  await isAboveBar("It succeeds");
+});
+
+onPage("every kind of step has a top heading, and skips no level below it", LESSON, PHONE, async (page) => {
+  const steps = {
+    "challenge-dead-disk": ".store-challenge [data-main]",
+    "concurrent-writes": ".step-picture",
+    "puzzle-async": ".unit-stage button",
+    "follow-up-replicas": ".unit-step .question",
+    "card-replicas": ".card [data-main]",
+    "end-replicas": ".unit-gain p",
+  };
+  for (const [anchor, selector] of Object.entries(steps)) {
+    await page.goto(`${server.home}${LESSON}#${anchor}`);
+    await shows(page, selector);
+    assert.deepEqual(await violations(page, ["page-has-heading-one", "heading-order"]), [], anchor);
+  }
+});
+
+onPage("a wrong pick plays, and stays marked", "01-single-node.html#challenge-power-failure", PHONE, async (page) => {
+  const failed = page.locator(".challenge-choices .has-failed");
+  assert.equal(await pressMain(page), "Show the options");
+  await page.getByRole("button", { name: /other servers' memory/ }).click();
+  await shows(page, "#challenge-question", "It still fails");
+  await shows(page, ".scene text", "one of 3 replicas");
+  assert.equal(await pressMain(page), "Show the options");
+  await page.getByRole("button", { name: /backup power/ }).click();
+  await failed.nth(1).waitFor();
+  assert.match((await failed.allTextContents()).join(), /^2 Keep a copy[^,]*,5 Put the server[^,]*$/);
+  assert.deepEqual(await violations(page), []);
 });
 
 onPage("a right answer goes on to the steps, and isn't asked again", `${LESSON}#unit-replicas`, PHONE, async (page) => {

@@ -27,7 +27,9 @@ export const marksOf = ({ points }, ticked, state) =>
 function describeMissed({ points, is_counted }, ticked) {
   const missed = points.filter((_, at) => !ticked.includes(at));
   const which = missed.length === 1 ? "The point that you missed is" : "The points that you missed are";
-  const outcome = is_counted ? `${which} due tomorrow.` : "Only a day's first answer counts.";
+  // Until the first tick, the learner may not have missed anything.
+  const subject = ticked.length === 0 ? "Any points that you don't tick are" : which;
+  const outcome = is_counted ? `${subject} due tomorrow.` : "Only a day's first answer counts.";
   const sections = [...new Map(missed.map(({ href, heading }) => [href, heading ?? "The lesson"]))];
   if (sections.length === 1) return [`${outcome} `, lessonLink("See it work", sections[0][0])];
   const links = sections.flatMap(([href, heading], at) => [at > 0 ? " · " : "", lessonLink(heading, href)]);

@@ -33,6 +33,10 @@ export function createAnswerForm(id, onAnswer, onChange) {
   /** What Kvorum last asked back, which replaces the challenge's own question. */
   let [askedBack, asked] = ["", ""];
   let isSearch = false;
+  /** The texts of the listed options. @type {string[]} */
+  let listed = [];
+  /** The texts of the options that have failed. @type {Set<string>} */
+  const failed = new Set();
 
   const hasChoices = () => !!askedBack && !isSearch;
   const update = () => {
@@ -58,8 +62,13 @@ export function createAnswerForm(id, onAnswer, onChange) {
     const items = options.map(({ label, text }, at) => {
       const choice = button(label, () => send(text), { className: "" });
       if (!isSearch) choice.prepend(element("i", {}, `${at + 1}`), " ");
+      if (failed.has(text)) {
+        choice.className = "has-failed";
+        choice.setAttribute("aria-description", "You tried this, and it failed.");
+      }
       return element("li", {}, choice);
     });
+    listed = options.map(({ text }) => text);
     list.replaceChildren(...items);
     choices.replaceChildren(items.length > 0 ? list : "");
   };
@@ -98,6 +107,8 @@ export function createAnswerForm(id, onAnswer, onChange) {
     typed: () => field.value,
     hasChoices,
     isSearch: () => isSearch,
+    /** Marks an option from now on. @param {string} words Its text or its number. */
+    markFailed: (words) => void failed.add(listed[Number(words) - 1] ?? words),
     /** Empties the field, unless the learner has gone on typing since it had `typed`. @param {string} typed */
     clear(typed) {
       if (field.value === typed) field.value = "";

@@ -247,6 +247,7 @@ export async function playStoreChallenge({ root, lead, notes, dock, stage }, ses
       for (const pick of picks) reply = await session.call("answer", { text, words: pick, pending: reply.pending });
       [wantsHelp, modelWords, idea] = [!!reply.wants_help, "", reply.idea ?? idea];
       if (reply.counts_as_hint) session.notePick();
+      if (reply.counts_as_hint && !reply.is_search) form.markFailed(words);
       if (!reply.is_search || words !== typed.trim()) form.clear(typed);
       if (!wantsHelp) return apply(reply);
       form.reply("");

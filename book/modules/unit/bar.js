@@ -1,5 +1,6 @@
 // The bar above a unit: the way back to the path, the unit's phases, the time that is left, and "I know this".
 import { drawn, element } from "../core/elements.js";
+import { describeUnitPlace } from "../study/short-path.js";
 
 /** The kinds of step in each phase. @type {[string, UnitStep["kind"][]][]} */
 const PHASES = [
@@ -33,7 +34,8 @@ export function createUnitBar(showChapter, jumpTo) {
     drawn("path", { d: "M5 5l14 14M19 5L5 19" }),
   );
   const exit = element("a", { className: "unit-exit", href: "index.html?path", ariaLabel: "Back to the path" }, cross);
-  const [place, title, time] = [element("small"), element("b"), element("span", { className: "unit-time" })];
+  const [place, time] = [element("small"), element("span", { className: "unit-time" })];
+  const title = element("b", { role: "heading", ariaLevel: "1" });
   const phases = element("nav", { className: "unit-phases", ariaLabel: "Parts of this unit" });
   const chapter = element(
     "button",
@@ -66,7 +68,7 @@ export function createUnitBar(showChapter, jumpTo) {
     /** @param {UnitOutline} unit @param {UnitStep[]} route @param {UnitStep} step An optional step isn't on the route. */
     update(unit, route, step) {
       const [index, last] = [Math.max(route.indexOf(step), 0), route.length - 1];
-      place.replaceChildren(element("span", {}, `${unit.chapter} · `), `Unit ${unit.number} of ${unit.count}`);
+      place.replaceChildren(element("span", {}, `${unit.chapter} · `), describeUnitPlace(unit));
       title.textContent = unit.title;
       phases.replaceChildren(...phaseLinks(route, step));
       const minutes = Math.ceil((unit.minutes * (last - index)) / last);

@@ -1,6 +1,7 @@
 // A unit's last step: what the store gained or the unit showed, and a Continue that names the next task.
 import { call } from "../core/call.js";
 import { div, element } from "../core/elements.js";
+import { describeLearned } from "../study/short-path.js";
 import { createSection, failureMessage, mainAction } from "./section.js";
 
 const HOME = "index.html?path";
@@ -17,11 +18,12 @@ function nextTask({ next, units, is_short, is_short_first }, unit) {
 }
 
 /** @param {StudyPath} path @param {UnitOutline} unit */
-function describeStanding({ learned, units, can_say, answers, is_day_done, interview }, { id }) {
+function describeStanding(path, { id }) {
+  const { units, can_say, answers, is_day_done, interview } = path;
   const state = units.find((it) => it.id === id)?.state;
   return [
     answers > 0 ? element("b", {}, `You can say ${can_say} of ${answers} answer${answers === 1 ? "" : "s"}. `) : "",
-    `${learned} of ${units.length} units learned.`,
+    `${describeLearned(path)}.`,
     state === "done" ? " Review will ask you about this unit again." : "",
     state === "new" ? " Answer the follow-up to finish this unit." : "",
     is_day_done && interview ? " That completes today's plan." : "",

@@ -17,6 +17,11 @@ import { createSteps } from "./steps.js";
 /** These elements use the Enter and arrow keys themselves. */
 const CONTROLS = "a, button, summary, input, textarea, select, [contenteditable], .lab-player *, .toy *, dialog *";
 
+/** In a unit, a step's headings come right below the bar's title, whatever their level in the chapter. @param {HTMLElement} section @param {string | null} level */
+function setHeadingLevel(section, level) {
+  for (const heading of section.querySelectorAll(":scope > :is(h1, h3, h4)")) heading.ariaLevel = level;
+}
+
 /**
  * @param {number} lesson @param {HTMLElement[]} sections The chapter's sections.
  * @param {(anchor: string) => void} showChapter Leaves the path, and shows the chapter at this anchor.
@@ -105,6 +110,7 @@ export function createUnitPlayer(lesson, sections, showChapter) {
 
   const close = () => {
     current?.step.leave?.();
+    if (current) setHeadingLevel(current.step.section, null);
     if (current && !sections.includes(current.step.section)) current.step.section.remove();
     for (const notice of notices) notice.remove();
     [current, notices] = [undefined, []];
@@ -146,6 +152,7 @@ export function createUnitPlayer(lesson, sections, showChapter) {
     step.section.before(...notices);
     updateControls(place);
     step.enter?.();
+    setHeadingLevel(step.section, "2");
     follow(step.section, step.kind === "optional" ? "Back to the unit" : "Next");
     fit(step.section);
     const heading = /** @type {HTMLElement} */ (step.section.firstElementChild);

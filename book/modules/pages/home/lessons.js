@@ -2,16 +2,10 @@
 
 import { button, div, element, prose } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
+import { hasShortPathLeft } from "../../study/short-path.js";
 
 /** @type {Record<PathUnit["state"], string>} */
 const STATES = { new: "Not started", done: "Not learned yet", learned: "Learned" };
-
-/** Returns whether the two-hour path has a unit or its run-through left. After that, Continue opens the other units. @param {StudyPath} path */
-export const hasShortPathLeft = ({ units, today, is_short }) =>
-  units.some((unit) => unit.is_short && !unit.is_done) ||
-  (is_short &&
-    units.some((unit) => unit.is_short && unit.is_today) &&
-    today.some((task) => task.kind === "run_through" && !task.is_done));
 
 /** @param {StudyPath} path @param {PathUnit} unit */
 const isSkipped = (path, unit) => path.is_short && hasShortPathLeft(path) && !unit.is_short && unit.state === "new";

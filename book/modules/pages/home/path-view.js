@@ -4,8 +4,15 @@ import { call } from "../../core/call.js";
 import { canGoOffline } from "../../core/capabilities.js";
 import { button, div, element } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
+import {
+  describeLearned,
+  hasEndedShortPath,
+  hasShortPathLeft,
+  isOnShortPath,
+  rememberShortPath,
+} from "../../study/short-path.js";
 import { createAnswerPanel } from "./answer-panel.js";
-import { hasShortPathLeft, lessonList, nextCard } from "./lessons.js";
+import { lessonList, nextCard } from "./lessons.js";
 import { openPlanDialog } from "./plan-dialog.js";
 import { createStorePanel } from "./store-panel.js";
 
@@ -15,10 +22,12 @@ const SHORT_FIRST_NOTE = "The whole path doesn't fit before your interview, so t
 const narrow = matchMedia("(width < 900px)");
 
 /** @param {StudyPath} path */
-function describeTimeLeft({ minutes_left: minutes, interview }) {
+function describeTimeLeft(path) {
+  const { minutes_left: minutes, interview } = path;
   if (minutes === 0) return "No units left";
   // Beside "Interview today", "left" would read as a countdown.
-  const ending = interview?.days === 0 ? "of units to go" : "left";
+  const toGo = interview?.days === 0 ? "of units to go" : "left";
+  const ending = isOnShortPath(path) && !hasShortPathLeft(path) ? "of skipped units" : toGo;
   // The units' lengths are estimates, so a long sum is rounded to half an hour.
   if (minutes >= EXACT_MINUTES_MAX) return `About ${Math.round(minutes / 30) / 2} h ${ending}`;
   const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
@@ -28,13 +37,13 @@ function describeTimeLeft({ minutes_left: minutes, interview }) {
 /** @param {StudyPath} path */
 function describeShortPath({ units }) {
   const count = units.filter(({ is_short }) => is_short).length;
-  return `The two-hour path builds the Dynamo answer in ${count} of these units. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing.`;
+  return `The two-hour path builds the Dynamo answer in ${count} of the ${units.length} units. It skips Raft, Bloom filters, compaction, hot keys, caching and sizing.`;
 }
 
 /** @param {StudyPath} path */
-function describeDue({ due, due_cards }) {
-  const counts = Object.entries({ question: due, card: due_cards }).filter(([, count]) => count > 0);
-  return `Review ${counts.map(([noun, count]) => parts.counted(count, noun)).join(" and ")}`;
+function describeDone({ units, learned }) {
+  const done = units.filter((unit) => unit.is_done).length;
+  return done > learned ? `${done} done · ` : "";
 }
 
 /** @param {StudyPath["interview"]} interview */
@@ -50,12 +59,16 @@ function afterShortPath() {
       "div",
       {},
       element("h2", {}, "You have finished the two-hour path"),
-      element("p", {}, "Rehearse your answer now, or continue with the units that you skipped."),
+      element(
+        "p",
+        {},
+        "Read the cheat sheet before your interview. If you have more time, rehearse, or take the units that you skipped.",
+      ),
     ),
     row(
-      link("Cheat sheet", "cheatsheet.html", "kv-button plain"),
       link("Draw it from memory", "drill.html", "kv-button plain"),
-      link("Mock interview", "interview.html?scenario=cart", "kv-button"),
+      link("Mock interview", "interview.html?scenario=cart", "kv-button plain"),
+      link("Cheat sheet", "cheatsheet.html", "kv-button"),
     ),
   ];
 }
@@ -86,7 +99,7 @@ export function createPathView(path) {
   const { action, exportReminder, guarded, row } = parts;
   const refusal = element("div");
   const title = element("h1", { tabIndex: -1 });
-  const review = parts.link("", "review.html", "path-review");
+  const review = parts.link("Review what's due", "review.html", "path-review");
   const timeLeft = element("span");
   const note = element("p", { className: "path-note", role: "status" });
   const sitting = element("p", { className: "path-note path-sitting" });
@@ -158,8 +171,9 @@ export function createPathView(path) {
   };
   const draw = () => {
     title.textContent = path.answers > 0 ? parts.describeAnswers(path) : "Learn to say the whole answer";
-    learned.textContent = `${path.learned} of ${path.units.length} units learned`;
-    [review.textContent, review.hidden] = [describeDue(path), path.due + path.due_cards === 0];
+    learned.textContent = describeDone(path) + describeLearned(path);
+    rememberShortPath(path);
+    review.hidden = path.due + path.due_cards === 0;
     dateButton.textContent = describeInterview(path.interview);
     timeLeft.textContent = describeTimeLeft(path);
     shortButton.textContent = path.is_short ? "Take the whole path" : "I only have two hours";
@@ -167,9 +181,8 @@ export function createPathView(path) {
     note.hidden = !hasShortPathLeft(path);
     sitting.replaceChildren(...(path.sitting && !path.past_interview ? describeSitting(path.sitting) : []));
     shortButton.hidden = note.hidden && !(path.is_short && path.minutes_left > 0);
-    const hasEndedShortPath = path.is_short_first && !hasShortPathLeft(path) && path.minutes_left > 0;
     if (path.past_interview) farewell.replaceChildren(...afterInterview(path.past_interview));
-    else farewell.replaceChildren(...(hasEndedShortPath && path.is_day_done ? afterShortPath() : []));
+    else farewell.replaceChildren(...(hasEndedShortPath(path) ? afterShortPath() : []));
     placement.replaceChildren(...placementOffer(path));
     drawList();
     store.update(path);

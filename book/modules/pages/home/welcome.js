@@ -95,5 +95,5 @@ export function showWelcome(root, onLeave) {
   panel.querySelector(".tour-buttons")?.replaceChildren(crash);
   const shortcuts = root.querySelector(".home-shortcuts");
   const shortPath = element("a", { href: "index.html?short" }, "I only have two hours");
-  shortcuts?.replaceChildren(firstUnit(), " · ", overview(), " · ", wholePath(), " · ", shortPath);
+  shortcuts?.replaceChildren(firstUnit(), " · ", shortPath, " · ", overview(), " · ", wholePath());
 }

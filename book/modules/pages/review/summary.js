@@ -4,6 +4,7 @@ import { call } from "../../core/call.js";
 import { element, prose } from "../../core/elements.js";
 import { feedback, stemParts } from "../../lesson/questions.js";
 import { parts } from "../../study/parts.js";
+import { describeLearned } from "../../study/short-path.js";
 
 const { aside, counted, heading, link } = parts;
 /** The most cards that the speaking page plays in one round. */
@@ -89,9 +90,7 @@ export const roundSummary = async (round, changed) => {
   const placed = round.step?.placed?.units ?? [];
   const due = path.due > 0 ? ` · ${counted(path.due, "question")} to review` : "";
   const outcome =
-    placed.length > 0
-      ? `The path now skips what you know: ${placed.join("; ")}.`
-      : `${path.learned} of ${path.units.length} units learned${due}`;
+    placed.length > 0 ? `The path now skips what you know: ${placed.join("; ")}.` : describeLearned(path) + due;
   return [
     element("div", { className: "study-result" }, title, element("p", {}, outcome)),
     ...onward,

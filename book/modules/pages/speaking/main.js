@@ -4,6 +4,7 @@ import { createSheet, marksOf, mountCard } from "../../card/main.js";
 import { call } from "../../core/call.js";
 import { button, div, element, prose } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
+import { hasEndedShortPath } from "../../study/short-path.js";
 
 const COUNT_MAX = 99;
 const LESSON_MAX = 11;
@@ -49,6 +50,12 @@ function describeResults({ cards, answers }) {
   ];
 }
 
+/** Returns what Continue opens. On the two-hour path's last day, that is its ending, and not a skipped unit. @param {StudyPath} path */
+function nextTask(path) {
+  const isEnding = hasEndedShortPath(path) && path.units.some((unit) => unit.is_short && unit.is_today);
+  return isEnding ? { title: "The end of the two-hour path", href: "index.html?path" } : path.next;
+}
+
 /** @param {HTMLElement} root */
 export async function start(root) {
   /** @type {CardsRequest} */
@@ -82,7 +89,7 @@ export async function start(root) {
     const isInterview = request.mode === "interview";
     const card = cards[answers.length];
     position.textContent = cards.length > 1 ? `${answers.length + 1} of ${cards.length}` : "";
-    const origin = element("small", {}, `Lesson ${card.lesson}${card.reason ? ` · ${card.reason}` : ""}`);
+    const origin = element("small", {}, card.reason ? `Why now: ${card.reason}` : "");
     tools.replaceChildren(answers.length === 0 ? branchSwitch(played) : "", isInterview ? element("span") : origin);
     shownMs = performance.now();
     showMinute();
@@ -113,16 +120,17 @@ export async function start(root) {
     played.isOver = true;
     remember();
     const path = await call("study/path", {});
+    const next = nextTask(path);
     const isOwnBoard = request.mode === "interview" && played.cards.length > 0;
     const sheet = await createSheet(isOwnBoard ? played.branch : path.board.branch);
     sheet.board.draw(isOwnBoard ? marksSoFar(played) : path.board.marks);
     sheet.text.append(
       ...describeResults(played),
       path.answers > 0 ? parts.aside(`${parts.describeAnswers(path)}.`) : "",
-      element("p", { className: "speaking-next" }, ...prose(`Next: ${path.next.title}`)),
+      element("p", { className: "speaking-next" }, ...prose(`Next: ${next.title}`)),
     );
     const again = button(request.mode === "due" ? "Another round" : "Say it again", () => restart());
-    sheet.buttons.append(played.cards.length > 0 ? again : "", parts.continueLink(path.next.href));
+    sheet.buttons.append(played.cards.length > 0 ? again : "", parts.continueLink(next.href));
     position.textContent = "";
     tools.replaceChildren(branchSwitch(played));
     stage.replaceChildren(sheet.root);

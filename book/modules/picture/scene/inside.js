@@ -254,7 +254,11 @@ export function inside(frame, cast) {
   ];
   const [x, top, bottom] = [WIDTH / 2, MEMORY.y + MEMORY.height + 1, DISK.y - 1];
   const flow = sought ? "" : is_replayed ? "replay" : files.length > 0 ? "flush" : showsLog ? "append" : "";
+  const replicas = frame.nodes.filter((it) => it.is_replica);
+  const hasPeers = replicas.length > 1 && replicas.some((it) => it.node === inside.node);
   return [
+    hasPeers ? optional(label(x, MEMORY.y - 13, "is-soft", `one of ${replicas.length} replicas`)) : "",
+    " ",
     box(MEMORY, 8, "scene-shelf"),
     box(DISK, 8, `scene-shelf${hasDisk ? "" : " is-absent"}`),
     label(LEFT, MEMORY.y + 13, "is-start is-soft", "in memory"),

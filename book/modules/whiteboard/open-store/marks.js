@@ -17,7 +17,7 @@ export function label(text, x, y, className = "", width = Infinity) {
 }
 
 /** @param {PartChip} part @param {StoreDrawing} drawing */
-function chipText({ name, title }, { recording: { settings }, designSettings }) {
+function chipText({ name, title, idle }, { recording: { settings }, designSettings }) {
   if (name === "memtable" && settings.sstables === "off") return "Hash map";
   if (name === "write-ahead log" && settings.mode === "raft") return "Raft log (WAL)";
   if (name === "eviction") return `${title}: LRU`;
@@ -27,7 +27,7 @@ function chipText({ name, title }, { recording: { settings }, designSettings }) 
       Number(designSettings[it]) ||
       (settings[it] === "quorum" ? Math.floor(Number(settings.replication) / 2) + 1 : settings[it]),
   );
-  return name === "quorums" ? `${title}: W=${levels[0]}, R=${levels[1]}` : title;
+  return name === "quorums" && !idle ? `${title}: W=${levels[0]}, R=${levels[1]}` : title;
 }
 
 /**
