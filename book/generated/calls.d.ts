@@ -31,6 +31,7 @@ type Calls = {
   "study/export": { request: ExportRequest; reply: ExportReply };
   "study/import": { request: ProgressImportRequest; reply: ProgressImportReply };
   "study/reset": { request: ResetRequest; reply: ResetReply };
+  "study/sitting": { request: SittingRequest; reply: MarkSaved };
   "study/designs": { request: Record<never, never>; reply: SavedDesigns };
   "study/save-design": { request: SaveRequest; reply: ChangedDesign };
   "study/rename-design": { request: RenameRequest; reply: ChangedDesign };
@@ -1464,6 +1465,14 @@ type ResetReply = {
   removed: string | null;
   /** The items that the static site has to store. */
   changes: Record<string, unknown>;
+};
+
+/** When a coding round's sitting ends. */
+type SittingRequest = {
+  /** The round's number, such as `4.7`. */
+  exercise: string;
+  /** The `sitting_end_ms` of its levels. */
+  end_ms?: number | null;
 };
 
 /** The current version of a saved design. */
@@ -3569,7 +3578,7 @@ type ScoreSheet = {
 
 /** The parts of a report, in their order. */
 type ReportOutline = {
-  /** The headline of the last run, and its failures by their fix. The report of an earlier release has none. */
+  /** How the first run went, the headline of the last one, and its failures by their fix. The report of an earlier release has none. */
   result?: ReportSection;
   /** The candidate's last design, in words. */
   store: ReportSection | null;
@@ -4059,6 +4068,8 @@ type LevelsState = {
   summary: Array<string> | null;
   /** The page that asks a round's follow-up questions. */
   follow_ups_href: string | null;
+  /** When a round's sitting ends, which the page passes on to the plan. */
+  sitting_end_ms: number | null;
 };
 
 /** An open exercise, hunt or playground. */

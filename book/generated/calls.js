@@ -32,6 +32,7 @@ export const CALLS = {
   "study/export": { route: "/api/study/export", module: "plan", envelope: "log", timeoutMs: 20000 },
   "study/import": { route: "/api/study/import", module: "plan", envelope: "log", timeoutMs: 20000 },
   "study/reset": { route: null, module: "study", envelope: "log", timeoutMs: 20000 },
+  "study/sitting": { route: "/api/study/sitting", module: "study", envelope: "log", timeoutMs: 20000 },
   "study/designs": { route: "/api/study/designs", module: "study", envelope: "log", timeoutMs: 20000 },
   "study/save-design": { route: "/api/study/save-design", module: "study", envelope: "log", timeoutMs: 20000 },
   "study/rename-design": { route: "/api/study/rename-design", module: "study", envelope: "log", timeoutMs: 20000 },

@@ -228,6 +228,17 @@ onPage("served: a round ends with each level's time and two cards", `${SERVED}#4
   await shows(page, ".speaking-position", "1 of 2");
 });
 
+onPage("served: a round's clock tells the plan when its sitting ends", `${SERVED}#1.4`, async (page) => {
+  const savedAfter = async (/** @type {string} */ name) => {
+    const [response] = await Promise.all([page.waitForResponse(/study\/sitting/), press(page, name)]);
+    assert.ok(response.ok());
+    return response.request().postDataJSON().end_ms;
+  };
+  assert.equal(Math.round(((await savedAfter("Start a 45-minute clock")) - Date.now()) / 60_000), 45);
+  await press(page, "Stop the clock");
+  assert.equal(await savedAfter("Stop it"), null);
+});
+
 onPage("static: an exercise with threads says that it needs kvorum learn", `${STATIC}#4.6`, async (page) => {
   await shows(page, ".obstacle", /real threads.*kvorum learn/);
   await shows(page, ".task", "linearizable");

@@ -245,7 +245,7 @@ for (const isStatic of deployments("static"))
       const path = await study("path");
       assert.equal(path.next.kind, "review");
       await go("index.html");
-      await page.getByRole("link", { name: `Review ${path.due} questions` }).click();
+      await page.getByRole("link", { name: "Review what's due" }).click();
       await shows(".study-steps", new RegExp(`question 1 of ${path.due}$`));
       for (let number = 2; await card().count(); number += 1) {
         await press("Skip");

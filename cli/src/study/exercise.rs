@@ -46,7 +46,7 @@ pub(crate) fn run_exercise(
             list::list_exercises(&filter.join(" "), &course, terminal)
         }
         ExerciseOperation::Start { exercise, lang } => {
-            start_exercise(find_exercise(exercise)?, *lang, terminal)
+            start_exercise(find_exercise(exercise)?, *lang, db, terminal)
         }
         ExerciseOperation::Check {
             which: Which { exercise, lang },
@@ -92,7 +92,7 @@ pub(crate) fn run_exercise(
         ExerciseOperation::Clock { exercise, stop } => {
             let workshop = open_workspace()?;
             let exercise = named_or_current_exercise(exercise.as_deref(), &workshop)?;
-            levels::start_or_stop_clock(exercise, *stop, workshop, terminal)
+            levels::start_or_stop_clock(exercise, *stop, workshop, db, terminal)
         }
         ExerciseOperation::FollowUp { exercise } => {
             let exercise = named_or_current_exercise(exercise.as_deref(), &open_workspace()?)?;
@@ -115,6 +115,7 @@ pub(crate) fn run_exercise(
                 printable(&file),
                 printable(&kept)
             )?;
+            levels::save_sitting(exercise, &workshop, db, terminal)?;
             levels::print_current_level(exercise, language, &workshop, terminal)?;
             levels::suggest_clock(exercise, &workshop, terminal)?;
             Ok(Exit::Done)
@@ -150,11 +151,12 @@ pub(crate) fn run_exercise(
 fn start_exercise(
     exercise: &'static Exercise,
     language: Option<Language>,
+    db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let mut workshop = open_workspace()?;
     let language = language.unwrap_or(workshop.settings.language);
-    write_starter(exercise, language, &mut workshop, terminal)?;
+    write_starter(exercise, language, &mut workshop, db, terminal)?;
     let number = &exercise.card.number;
     for (lead, command, what) in [
         ("Then:", "watch".to_owned(), "tests it each time you save"),
@@ -177,6 +179,7 @@ fn write_starter(
     exercise: &Exercise,
     language: Language,
     workshop: &mut Workshop,
+    db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<PathBuf, Stop> {
     let card = &exercise.card;
@@ -195,6 +198,7 @@ fn write_starter(
     let text = format!("{} {what}", display_path(&file));
     terminal.print_prose(&text)?;
     levels::start_round_clock(exercise, language, workshop)?;
+    levels::save_sitting(exercise, workshop, db, terminal)?;
     debug::mention_cluster_program(exercise, language, workshop, terminal)?;
     if is_new && levels::current_level(exercise, workshop) > 1 {
         terminal

@@ -234,6 +234,26 @@ fn a_round_runs_against_the_clock_and_ends_with_two_cards() {
 }
 
 #[test]
+fn reaching_the_stretch_level_counts_as_the_plans_sitting() {
+    let place = Place::new();
+    let plan = ["plan", "--interview", "in 1 day", "--coding-round", "on"];
+    place.run(&plan).ends_with(0).says("gets 1 sitting");
+    let start = ["exercise", "start", "4.7", "--lang", "python"];
+    place.run(&start).ends_with(0);
+    place.run(&["plan"]).ends_with(0).says("gets 1 sitting");
+    let solution = find("4.7").unwrap().solution(Language::Python);
+    let file = "kvorum-exercises/4.7-transaction-round/tx_store.py";
+    place.write(file, solution.replacen(" snapshot(", " other(", 1));
+    let check = place.run(&["exercise", "check"]).ends_with(1);
+    check.says("Level 3 of 4: passed");
+    let after = place.run(&["plan"]).ends_with(0);
+    assert!(
+        after.out.contains("done  Do coding round 4.7"),
+        "{after:#?}"
+    );
+}
+
+#[test]
 fn every_round_ends_with_two_cards_of_the_deck() {
     let rounds = Vec::from_iter(exercises().iter().filter(|one| one.is_round()));
     assert_eq!(rounds.len(), 3);

@@ -61,6 +61,7 @@ macro_rules! call_table {
         "export"             Plan  Short Log Served transfer::export_progress(transfer::ExportRequest) -> transfer::ExportReply;
         "import"             Plan  Short Log Served transfer::import_progress(transfer::ProgressImportRequest) -> transfer::ProgressImportReply;
         "reset"              Study Short Log Static transfer::reset_progress(transfer::ResetRequest) -> transfer::ResetReply;
+        "sitting"            Study Short Log Served overview::save_sitting(overview::SittingRequest) -> cards::MarkSaved;
         "designs"            Study Short Log Served whiteboard::list_designs() -> whiteboard::SavedDesigns;
         "save-design"        Study Short Log Served whiteboard::save_design(whiteboard::SaveRequest) -> whiteboard::ChangedDesign;
         "rename-design"      Study Short Log Served whiteboard::rename_design(whiteboard::RenameRequest) -> whiteboard::ChangedDesign;

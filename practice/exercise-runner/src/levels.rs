@@ -116,6 +116,21 @@ impl<'a> ExerciseLevels<'a> {
         self.passed(settings) == self.count() || self.clock().has_run_out(settings, now_ms)
     }
 
+    /// Returns when a round's sitting ends: when its clock runs out, or when the learner reaches the stretch level, if
+    /// that is earlier. Returns `None` if neither has a time yet, or if the exercise isn't a round.
+    #[must_use]
+    pub fn sitting_end_ms(self, settings: &Settings) -> Option<i64> {
+        let stretch_ms = self.passed_at_ms(self.count() - 1, settings);
+        let ends = [stretch_ms, self.clock().deadline_ms(settings)];
+        let first = ends.into_iter().flatten().min();
+        first.filter(|_| self.exercise.is_round())
+    }
+
+    /// Returns when `level` first passed.
+    fn passed_at_ms(self, level: usize, settings: &Settings) -> Option<i64> {
+        Some(settings.work.get(&self.level_settings_key(level))?.last_ms)
+    }
+
     /// Returns the Markdown that precedes the first level.
     #[must_use]
     pub fn introduction(self, language: Language) -> String {
@@ -292,9 +307,42 @@ mod tests {
     }
 
     #[test]
+    fn a_restarted_clock_takes_no_credit_for_earlier_levels() {
+        let levels = ExerciseLevels::for_exercise(find("4.7").unwrap()).unwrap();
+        let (clock, mut settings) = (levels.clock(), Settings::default());
+        levels.advance(2, &mut settings, 0);
+        clock.start(&mut settings, 100 * MINUTE_MS);
+        levels.advance(3, &mut settings, 110 * MINUTE_MS);
+        assert_eq!(
+            clock.summary(&settings),
+            [
+                "Levels 1 and 2 passed before the clock started.",
+                "Level 3 took 10:00, of about 12 minutes."
+            ]
+        );
+        assert_eq!(
+            clock.status(&settings, 145 * MINUTE_MS).unwrap(),
+            "Time is up. You passed 1 more level in 45 minutes, and you can keep going."
+        );
+    }
+
+    #[test]
+    fn a_sitting_ends_with_its_clock_or_at_the_stretch_level() {
+        let round = ExerciseLevels::for_exercise(find("4.7").unwrap()).unwrap();
+        let mut settings = Settings::default();
+        round.advance(2, &mut settings, 0);
+        assert_eq!(round.sitting_end_ms(&settings), None);
+        round.clock().start(&mut settings, MINUTE_MS);
+        assert_eq!(round.sitting_end_ms(&settings), Some(46 * MINUTE_MS));
+        round.advance(3, &mut settings, 30 * MINUTE_MS);
+        assert_eq!(round.sitting_end_ms(&settings), Some(30 * MINUTE_MS));
+        levels().clock().start(&mut settings, 0);
+        assert_eq!(levels().sitting_end_ms(&settings), None);
+    }
+
+    #[test]
     fn the_clock_counts_only_the_levels_that_pass_in_time() {
         let (clock, mut settings) = (levels().clock(), Settings::default());
-        levels().advance(1, &mut settings, 0);
         assert_eq!(clock.status(&settings, 0), None);
         clock.start(&mut settings, 10 * MINUTE_MS);
         clock.start(&mut settings, 20 * MINUTE_MS);

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::state::DueCause;
-use super::{Card, cards};
+use super::{Card, cards, chosen_branch, core_cards};
 use crate::bank::Bank;
 use crate::path::PathProgress;
+use crate::plan::{days_between, is_upcoming};
 use crate::plan_options::lesson_filter;
 use crate::store::{AttemptKind, RecordError, StudyStore};
 use crate::syllabus::TaughtSections;
@@ -20,7 +21,8 @@ pub struct CardPick {
 }
 
 /// Chooses up to `count` cards to answer at `now_ms`: those that are due, then new ones, and then the fresh ones. The
-/// new ones are about what the learner has met, if that is enough for the session.
+/// new ones are about what the learner has met, if that is enough for the session. On the day of the interview, the due
+/// cards start with the core cards, and then the path's others.
 ///
 /// # Errors
 /// Returns [`RecordError`] if the store can't be read.
@@ -39,6 +41,13 @@ pub fn choose_cards(
 
     let mut due = progress.due_cards();
     due.retain(|card| lesson.is_none_or(|lesson| card.lesson == lesson));
+    let interview_ms = store.plan()?.map(|plan| plan.interview_ms);
+    if interview_ms
+        .is_some_and(|at_ms| is_upcoming(at_ms, now_ms) && days_between(now_ms, at_ms) == 0)
+    {
+        let core = core_cards(chosen_branch(store)?);
+        due.sort_by_key(|card| (!core.contains(card), card.unit.is_none()));
+    }
     let others = cards().iter();
     let others = others.filter(|it| is_covered(it.lesson) && progress.due_cause(it).is_none());
     let (mut fresh, mut new): (Vec<_>, Vec<_>) = others.partition(|it| recall(it).is_some());

@@ -10,9 +10,11 @@ use crate::plan_options::lesson_filter;
 use crate::screen_text::count_with_noun;
 use crate::store::{RecordError, StudyStore};
 
-/// Reads as "15 of 30 learned · 5 questions to review".
+/// Reads as "20 done · 15 of 30 learned · 5 questions to review".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PathFigure {
+    /// The number of units that are done.
+    pub done: usize,
     /// The number of learned units. Only an answer changes it.
     pub learned: usize,
     /// The number of questions that a review asks now, if every answer is right.
@@ -38,6 +40,7 @@ impl PathProgress {
             answers: reached.clone().count(),
             can_say: reached.filter(|card| self.card_state(card).can_say).count(),
             due_cards: self.due_cards().len(),
+            done: units().iter().filter(|unit| self.is_done(unit)).count(),
             learned: self.learned_count(),
             due: due.iter().filter(|it| is_covered(it.lesson)).count(),
         })
@@ -58,6 +61,9 @@ impl PathFigure {
 
 impl fmt::Display for PathFigure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.done > self.learned {
+            write!(f, "{} done · ", self.done)?;
+        }
         write!(f, "{} of {} learned", self.learned, units().len())?;
         match self.due {
             0 => Ok(()),

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::held::find_sitting_times;
 use super::task::{self, Activity, Task, TaskStatus};
 use crate::bank::Bank;
 use crate::cards::{Card, ends_run_through};
@@ -22,9 +23,6 @@ use crate::typed::local_day_number;
 /// The item of the documents that put a task off until tomorrow. Each holds the task's id.
 pub(super) const PUT_OFF_ITEM: &str = "plan/put-off";
 const MINUTE_MS: u64 = 60_000;
-/// A round that isn't passed has had its sitting after this much recorded work, in milliseconds. Its last level is a
-/// stretch, and only the time between checks is recorded.
-const SITTING_WORK_MS_MIN: u64 = 20 * MINUTE_MS;
 
 /// What the learner has done, before today and today. Days are numbered from today, so earlier ones are negative.
 pub(super) struct StudyHistory {
@@ -39,7 +37,7 @@ pub(super) struct StudyHistory {
     pub last_drawing_ms: Option<i64>,
     /// The day and the time of each full mock interview.
     pub mocks: Vec<(i64, i64)>,
-    /// The day on which each exercise was passed, or had enough work for a sitting, by its task's id.
+    /// The day on which each exercise was passed or had its sitting, by its task's id.
     sitting_days: BTreeMap<String, i64>,
     /// The day on which the learner last set the date, the daily time or the coding round.
     pub plan_start_day: i64,
@@ -92,7 +90,10 @@ impl StudyHistory {
         let changes = choices.map(|it| it.at_ms);
         let changes = changes.chain(store.plan()?.map(|it| it.at_ms));
         let plan_start_day = changes.map(day_of).max().unwrap_or(0);
-        let sitting_days = find_sitting_days(&attempts, day_of);
+        let sittings = find_sitting_times(&attempts, now_ms).into_iter();
+        let sitting_days = BTreeMap::from_iter(
+            sittings.map(|(item, at_ms)| (task::exercise_id(item), day_of(at_ms))),
+        );
         let (today, earlier): (Vec<Attempt>, _) = attempts
             .into_iter()
             .partition(|attempt| day_of(attempt.at_ms) == 0);
@@ -269,10 +270,9 @@ impl StudyHistory {
                 let left = task.count.saturating_sub(self.reviewed).min(self.due_now);
                 let is_done =
                     left == 0 || !self.has_reviews_left || is_put_off && self.reviewed > 0;
-                task = match is_done {
-                    true => Task::review(task.count, self.due),
-                    false => Task::review(left, self.due_now),
-                };
+                if !is_done {
+                    task = Task::review(left);
+                }
                 is_done
             }
             Activity::Cards => {
@@ -295,22 +295,6 @@ impl StudyHistory {
         };
         task
     }
-}
-
-fn find_sitting_days(attempts: &[Attempt], day_of: impl Fn(i64) -> i64) -> BTreeMap<String, i64> {
-    let (mut days, mut spent) = (BTreeMap::new(), BTreeMap::<&str, u64>::new());
-    for check in attempts
-        .iter()
-        .filter(|it| it.kind == AttemptKind::Exercise)
-    {
-        let spent_ms = spent.entry(&check.item).or_default();
-        *spent_ms = spent_ms.saturating_add(check.elapsed_ms);
-        if check.right || *spent_ms >= SITTING_WORK_MS_MIN {
-            let id = task::exercise_id(&check.item);
-            days.entry(id).or_insert(day_of(check.at_ms));
-        }
-    }
-    days
 }
 
 fn exercise_minutes(attempts: &[Attempt], id: &str) -> u32 {

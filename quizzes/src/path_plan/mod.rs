@@ -4,11 +4,14 @@
 //! days of a coding round, `schedule` spreads the rest over the days, and `depth` lists what follows the path.
 
 mod depth;
+mod held;
 mod history;
 mod schedule;
 mod sittings;
 pub(crate) mod task;
 
+pub(crate) use held::marked_round;
+pub use held::save_sitting_end;
 use history::{PUT_OFF_ITEM, StudyHistory};
 use schedule::Scheduler;
 use sittings::ReservedSittings;

@@ -526,7 +526,7 @@ impl<'s> Scheduler<'s> {
         let questions = counts.rfind(|it| minutes_for_questions(*it) <= for_questions);
         let left = minutes - questions.map_or(0, minutes_for_questions);
         let cards = (1..=self.due_cards).rfind(|it| minutes_for_cards(*it) <= left);
-        tasks.extend(questions.map(|count| Task::review(count, count)));
+        tasks.extend(questions.map(Task::review));
         tasks.extend(cards.map(Task::cards));
     }
 

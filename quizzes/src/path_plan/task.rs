@@ -209,12 +209,9 @@ impl Task {
         Self::new(&unit_id(unit), Activity::Unit(unit), unit.minutes, texts).in_lesson(unit.lesson)
     }
 
-    /// Returns a review of `count` of the `due` questions.
-    pub(super) fn review(count: u32, due: u32) -> Self {
-        let what = match count < due {
-            true => format!("review {count} of {due} questions"),
-            false => format!("review {}", count_with_noun(count as usize, "question")),
-        };
+    /// Returns a review of `count` of the questions that are due.
+    pub(super) fn review(count: u32) -> Self {
+        let what = format!("review {}", count_with_noun(count as usize, "question"));
         let command = format!("kvorum quiz --review --count {count}");
         let href = format!("review.html?mode=review&count={count}");
         let minutes = minutes_for_questions(count);

@@ -1,6 +1,7 @@
 //! Says what a coding round does to the plan, for the terminal and the pages.
 
 use super::format_day_ahead;
+use crate::path::Unit;
 use crate::path_plan::{PathPlan, SITTING_MINUTES};
 use crate::screen_text::count_with_noun;
 
@@ -10,6 +11,17 @@ fn join_with_and(items: &[String]) -> String {
         [earlier @ .., last] if !earlier.is_empty() => format!("{} and {last}", earlier.join(", ")),
         _ => items.concat(),
     }
+}
+
+/// Names `units` as in "unit 24 (A deleted key returns)", unless there are none.
+fn name_units(units: &[&Unit]) -> Option<String> {
+    let names = Vec::from_iter(
+        units
+            .iter()
+            .map(|it| format!("{} ({})", it.number, it.title)),
+    );
+    let noun = if names.len() == 1 { "unit" } else { "units" };
+    (!names.is_empty()).then(|| format!("{noun} {}", join_with_and(&names)))
 }
 
 impl PathPlan {
@@ -43,13 +55,12 @@ impl PathPlan {
                 sentences.push("That leaves no day for the mock interview.".to_owned());
             }
         }
-        let left_out = self.units_left_out().into_iter();
-        let left_out = Vec::from_iter(left_out.map(|it| format!("{} ({})", it.number, it.title)));
-        if !left_out.is_empty() {
-            let noun = if left_out.len() == 1 { "unit" } else { "units" };
-            let names = join_with_and(&left_out);
-            sentences.push(format!("The plan leaves out {noun} {names}."));
-        }
+        let is_started = |unit: &&Unit| self.days().flatten().any(|it| it.unit() == Some(*unit));
+        let (started, left_out): (Vec<_>, _) =
+            self.units_left_out().into_iter().partition(is_started);
+        sentences.extend(name_units(&left_out).map(|it| format!("The plan leaves out {it}.")));
+        sentences
+            .extend(name_units(&started).map(|it| format!("There is time for only part of {it}.")));
         (self.settings.has_coding_round && !sentences.is_empty()).then(|| sentences.join(" "))
     }
 }

@@ -10,6 +10,7 @@ use crate::finished::marks_lesson_as_read;
 use crate::interview::ITEMS as SCORE_ITEMS;
 use crate::mock::{DRILL_ITEMS, INTERVIEW_ITEMS};
 use crate::path::is_unit_mark;
+use crate::path_plan::marked_round;
 use crate::plan::ShortReading;
 use crate::plan::saved::SavedPlans;
 use crate::plan_options::is_plan_option;
@@ -63,6 +64,7 @@ fn is_study(attempt: &Attempt) -> bool {
         || is_document(attempt)
         || is_part_answer(attempt)
         || is_unit_mark(attempt)
+        || marked_round(attempt).is_some()
         || attempt.item.starts_with(ASSIGNMENT_PREFIX))
 }
 

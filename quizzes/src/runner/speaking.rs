@@ -167,6 +167,8 @@ fn render_heading(text: &mut ScreenText, pick: &CardPick, number: usize, of: usi
     let lesson = pick.card.lesson;
     text.push_raw("\n");
     text.push_heading(&match text.is_for_screen_reader() {
+        // The path doesn't show the staff chapter, which also holds some of the coding rounds' cards.
+        _ if lesson == crate::STAFF_CHAPTER => format!("Question {number} of {of}"),
         true => format!("Question {number} of {of}. Lesson {lesson}."),
         false => format!("Question {number} of {of}  (lesson {lesson})"),
     });

@@ -1,5 +1,6 @@
 // The task panel's part for an exercise in levels: the progress, the optional clock and each revealed level's task.
 
+import { call } from "../../core/call.js";
 import { canRunThreads } from "../../core/capabilities.js";
 import { button, div, element, fold, makeReachable, prose, refused } from "../../core/elements.js";
 import { parts } from "../../study/parts.js";
@@ -67,8 +68,16 @@ export const createLevels = (task, onChange) => {
   const obstacle = () =>
     task.needs_threads && !canRunThreads && state.shown.length === state.count ? NEEDS_THREADS : undefined;
 
+  /** The plan can't see the clock or the levels. @param {number | null} end_ms */
+  const saveSitting = (end_ms) =>
+    call("study/sitting", { exercise: task.exercise, end_ms }).catch((error) => {
+      problem.textContent = error.message;
+    });
+
   /** @param {LevelsState} levels */
   const update = (levels) => {
+    const endMs = levels.sitting_end_ms ?? null;
+    if (endMs !== (state?.sitting_end_ms ?? null)) saveSitting(endMs);
     const isNewLevel = levels.shown.length !== state?.shown.length;
     state = levels;
     showSteps(levels);

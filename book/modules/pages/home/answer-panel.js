@@ -13,7 +13,7 @@ function describeMarks(marks) {
   return [
     has("said") && "Solid: you said it.",
     has("missed") && "Dashed: you missed it last time.",
-    has("unasked") && "Gray: still to come.",
+    has("unasked") && "Gray: it belongs to a card that you haven't answered.",
   ]
     .filter(Boolean)
     .join(" ");

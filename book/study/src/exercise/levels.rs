@@ -22,6 +22,8 @@ pub(super) struct LevelsState {
     summary: Option<Vec<String>>,
     /// The page that asks a round's follow-up questions.
     follow_ups_href: Option<String>,
+    /// When a round's sitting ends, which the page passes on to the plan.
+    sitting_end_ms: Option<i64>,
 }
 
 #[derive(Clone, Serialize)]
@@ -63,6 +65,7 @@ impl PageTask {
                 .has_ended(settings, now_ms)
                 .then(|| clock.summary(settings)),
             follow_ups_href: cards.map(|cards| format!("speaking.html?card={cards}")),
+            sitting_end_ms: levels.sitting_end_ms(settings),
             count: levels.count(),
             passed: levels.passed(settings),
             shown: (1..=levels.current(settings)).map(level).collect(),

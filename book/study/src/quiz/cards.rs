@@ -53,7 +53,7 @@ pub(super) struct SkipCardRequest {
 /// The reply to a call that only saves a mark.
 #[derive(Serialize)]
 pub(super) struct MarkSaved {
-    is_saved: bool,
+    pub is_saved: bool,
 }
 
 #[derive(Serialize)]

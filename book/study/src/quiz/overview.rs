@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use kvorum_labs::Declined;
 use kvorum_quiz::cards::{Branch, choose_branch};
 use kvorum_quiz::learner::ItemState;
-use kvorum_quiz::path_plan::{PathPlan, put_off_task, set_short_path};
+use kvorum_quiz::path_plan::{PathPlan, put_off_task, save_sitting_end, set_short_path};
 use kvorum_quiz::plan::{MINUTES_USUAL, ShortReading, parse_interview_date};
 use kvorum_quiz::store::{InterviewPlan, PLAN_MINUTES_MAX};
 use kvorum_quiz::syllabus::{Syllabus, mark_deep_dive_read};
@@ -15,6 +15,7 @@ use kvorum_quiz::{PlanLevel, set_plan_level};
 use kvorum_quiz::{plans_coding_round, set_coding_round, set_project_planned};
 use serde::{Deserialize, Deserializer, Serialize};
 
+use super::cards::MarkSaved;
 use super::schedule::PathSchedule;
 use super::{StudyContext, store_error, validate_lesson};
 use crate::{malformed, unknown};
@@ -46,6 +47,15 @@ fn deserialize_present<'de, D: Deserializer<'de>>(
     field: D,
 ) -> Result<Option<Option<String>>, D::Error> {
     Option::deserialize(field).map(Some)
+}
+
+/// When a coding round's sitting ends.
+#[derive(Deserialize)]
+pub(super) struct SittingRequest {
+    /// The round's number, such as `4.7`.
+    exercise: String,
+    /// The `sitting_end_ms` of its levels.
+    end_ms: Option<i64>,
 }
 
 /// What to mark as read.
@@ -158,6 +168,23 @@ pub(super) fn set_plan(
         context.store.keep_plan(&plan).map_err(store_error)?;
     }
     plan_json(context)
+}
+
+pub(super) fn save_sitting(
+    context: &StudyContext<'_>,
+    SittingRequest { exercise, end_ms }: &SittingRequest,
+) -> Result<MarkSaved, Declined> {
+    let round = context.exercises.iter().find(|it| it.number == *exercise);
+    let round = round.ok_or_else(|| unknown(format!("there is no exercise {exercise}")))?;
+    save_sitting_end(
+        context.store,
+        &round.id,
+        round.lesson,
+        *end_ms,
+        context.now_ms,
+    )
+    .map_err(store_error)?;
+    Ok(MarkSaved { is_saved: true })
 }
 
 pub(super) fn mark_as_read(

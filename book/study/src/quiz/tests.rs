@@ -474,6 +474,7 @@ fn bad_requests_are_declined_and_save_nothing() {
         ("spoken", json!({ "id": "repair", "said": [0] })),
         ("spoken", json!({ "id": "repair", "said": [6] })),
         ("skip-card", json!({ "id": "nothing" })),
+        ("sitting", json!({ "exercise": "nothing", "end_ms": 1 })),
         (
             "cards",
             json!({ "mode": "one", "card": "repair", "unit": "nothing" }),

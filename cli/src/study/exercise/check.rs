@@ -142,7 +142,8 @@ pub(super) fn save_result(
             .append(&attempt)
             .map_err(record::database_error)?;
     }
-    workshop.save_settings().map_err(environment_error)
+    workshop.save_settings().map_err(environment_error)?;
+    levels::save_sitting(sheet.exercise, workshop, db, terminal)
 }
 
 /// Prints the first test failure.

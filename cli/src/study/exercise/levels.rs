@@ -1,16 +1,19 @@
 //! Shows the levels of an exercise as they are revealed, and runs `kvorum exercise clock`.
 
 use std::io::Write as _;
+use std::path::Path;
 
 use kvorum_course::exercise::{
     Checked, Exercise, ExerciseLevels, Language, Sheet, Workshop, exercises,
 };
+use kvorum_quiz::path_plan::save_sitting_end;
 use kvorum_quiz::{Clock as _, SystemClock};
 
 use super::follow_up::offer_follow_ups;
 use super::{InputMode, display_path, environment_error};
 use crate::console::terminal::{GOOD, Terminal};
 use crate::exit::{Exit, Stop};
+use crate::study::record;
 
 /// Returns the highest level that the learner has seen, or 1 if the exercise has no levels.
 pub(super) fn current_level(exercise: &Exercise, workshop: &Workshop) -> usize {
@@ -144,6 +147,29 @@ pub(super) fn start_round_clock(
     workshop.save_settings().map_err(environment_error)
 }
 
+/// Tells the plan when a round's sitting ends. Call it after the clock or the levels may have changed.
+pub(super) fn save_sitting(
+    exercise: &Exercise,
+    workshop: &Workshop,
+    db: Option<&Path>,
+    terminal: &mut Terminal,
+) -> Result<(), Stop> {
+    let Some(levels) = ExerciseLevels::for_exercise(exercise).filter(|_| exercise.is_round())
+    else {
+        return Ok(());
+    };
+    let (card, end_ms) = (&exercise.card, levels.sitting_end_ms(&workshop.settings));
+    let store = record::open(db, terminal)?;
+    save_sitting_end(
+        &store,
+        &card.id,
+        card.lesson(),
+        end_ms,
+        SystemClock.now_ms(),
+    )
+    .map_err(record::database_error)
+}
+
 /// Tells the learner about the clock, unless it has been started.
 pub(super) fn suggest_clock(
     exercise: &Exercise,
@@ -173,6 +199,7 @@ pub(super) fn start_or_stop_clock(
     exercise: &Exercise,
     stops: bool,
     mut workshop: Workshop,
+    db: Option<&Path>,
     terminal: &mut Terminal,
 ) -> Result<Exit, Stop> {
     let Some(levels) = ExerciseLevels::for_exercise(exercise) else {
@@ -205,6 +232,7 @@ pub(super) fn start_or_stop_clock(
         (true, None) => "The clock isn't running.".to_owned(),
     };
     workshop.save_settings().map_err(environment_error)?;
+    save_sitting(exercise, &workshop, db, terminal)?;
     terminal.print_prose(&text)?;
     if levels.has_ended(&workshop.settings, SystemClock.now_ms()) && !stops {
         print_times(exercise, &workshop, terminal)?;

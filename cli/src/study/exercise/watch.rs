@@ -57,11 +57,12 @@ pub(super) fn watch_exercise(
     let (language, file) = match find_solution_file(&workshop, exercise, language) {
         Ok((language, file)) => {
             levels::start_round_clock(exercise, language, &mut workshop)?;
+            levels::save_sitting(exercise, &workshop, db, terminal)?;
             (language, file)
         }
         Err(_) => {
             let language = language.unwrap_or(workshop.settings.language);
-            let file = write_starter(exercise, language, &mut workshop, terminal)?;
+            let file = write_starter(exercise, language, &mut workshop, db, terminal)?;
             (language, file)
         }
     };
@@ -260,6 +261,7 @@ impl Watch<'_> {
                     next.exercise,
                     self.sheet.language,
                     &mut self.workshop,
+                    self.db,
                     terminal,
                 )?;
                 self.saves = SaveWatcher::watch(&self.sheet.file);

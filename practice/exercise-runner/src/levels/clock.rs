@@ -53,18 +53,31 @@ impl LevelClock<'_> {
             return Some(format!("{} left.", format_minutes(left_ms)));
         }
         let (count, limit) = (self.levels.count(), self.minutes());
-        let times = (1..=count).filter_map(|level| self.level_time_ms(level, settings));
+        let earlier = self.levels_before_start(settings);
+        if earlier == count {
+            return Some("To time the levels again, reset the exercise.".to_owned());
+        }
+        let times = (earlier + 1..=count).filter_map(|level| self.level_time_ms(level, settings));
         let in_time = times.filter(|ms| *ms <= self.limit_ms()).count();
+        let passed = match (earlier, in_time) {
+            (0, _) => format!("{in_time} of {count} levels"),
+            (_, 0) => "no more levels".to_owned(),
+            (_, 1) => "1 more level".to_owned(),
+            _ => format!("{in_time} more levels"),
+        };
         Some(
             match self.level_time_ms(count, settings).map(format_minutes) {
                 Some(took) if in_time == count => {
                     format!("You finished in {took}, within the limit of {limit}.")
                 }
-                Some(took) => format!(
-                    "You finished in {took}, and passed {in_time} of {count} levels in the first {limit}."
-                ),
+                Some(took) if earlier + in_time == count => {
+                    format!("You passed {passed} in {took}.")
+                }
+                Some(took) => {
+                    format!("You finished in {took}, and passed {passed} in the first {limit}.")
+                }
                 None => format!(
-                    "Time is up. You passed {in_time} of {count} levels in {limit} minutes, and you can keep going."
+                    "Time is up. You passed {passed} in {limit} minutes, and you can keep going."
                 ),
             },
         )
@@ -77,19 +90,28 @@ impl LevelClock<'_> {
         elapsed_ms.is_some_and(|ms| ms >= self.limit_ms())
     }
 
-    /// Returns a sentence on the time of each level that passed and, for a round, one on the pace. It is empty if the
-    /// clock hasn't been started.
+    /// Returns a sentence on the time of each level that passed and, for a round that was timed from its first level,
+    /// one on the pace. It is empty if the clock hasn't been started.
     #[must_use]
     pub fn summary(self, settings: &Settings) -> Vec<String> {
         if !settings.work.contains_key(&self.settings_key()) {
             return Vec::new();
         }
         let (exercise, count) = (self.levels.exercise, self.levels.count());
-        let times = (1..=count).map_while(|level| self.level_time_ms(level, settings));
+        let earlier = self.levels_before_start(settings);
+        let times = (earlier + 1..=count).map_while(|level| self.level_time_ms(level, settings));
         let times = Vec::from_iter(times);
-        let mut sentences = Vec::new();
-        for (at, end_ms) in times.iter().enumerate() {
-            let (level, start_ms) = (at + 1, at.checked_sub(1).map(|before| times[before]));
+        let untimed = match earlier {
+            0 => None,
+            1 => Some("Level 1".to_owned()),
+            2 => Some("Levels 1 and 2".to_owned()),
+            _ => Some(format!("Levels 1 to {earlier}")),
+        };
+        let untimed = untimed.map(|levels| format!("{levels} passed before the clock started."));
+        let mut sentences = Vec::from_iter(untimed);
+        for (timed, end_ms) in times.iter().enumerate() {
+            let at = earlier + timed;
+            let (level, start_ms) = (at + 1, timed.checked_sub(1).map(|before| times[before]));
             if start_ms == Some(*end_ms) {
                 sentences.push(format!("Level {level} passed together with level {at}."));
                 continue;
@@ -105,7 +127,7 @@ impl LevelClock<'_> {
                 ))
             ));
         }
-        if exercise.is_round() {
+        if exercise.is_round() && earlier == 0 {
             let in_time = times.iter().filter(|ms| **ms <= self.limit_ms()).count();
             sentences.push(match count - in_time {
                 0 => "You passed the stretch level too, so you are ahead of pace.".to_owned(),
@@ -138,8 +160,29 @@ impl LevelClock<'_> {
         }
     }
 
+    /// Returns the time at which the clock runs out, if it has been started.
+    pub(super) fn deadline_ms(self, settings: &Settings) -> Option<i64> {
+        Some(
+            self.started_ms(settings)?
+                .saturating_add_unsigned(self.limit_ms()),
+        )
+    }
+
+    /// Returns the number of levels that had passed when the clock started. Their times say nothing about them.
+    fn levels_before_start(self, settings: &Settings) -> usize {
+        let is_earlier = |level: &usize| {
+            let passed_ms = self.levels.passed_at_ms(*level, settings);
+            passed_ms.is_some_and(|at_ms| Some(at_ms) < self.started_ms(settings))
+        };
+        (1..=self.levels.count()).take_while(is_earlier).count()
+    }
+
+    fn started_ms(self, settings: &Settings) -> Option<i64> {
+        Some(settings.work.get(&self.settings_key())?.last_ms)
+    }
+
     fn elapsed_ms(self, settings: &Settings, now_ms: i64) -> Option<u64> {
-        let started_ms = settings.work.get(&self.settings_key())?.last_ms;
+        let started_ms = self.started_ms(settings)?;
         // The system clock may have been set back.
         Some(now_ms.saturating_sub(started_ms).try_into().unwrap_or(0))
     }

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use kvorum_quiz::cards::{
-    Branch, Card, MarkState, SpokenMark, cards, choose_branch, chosen_branch, find_card,
-    save_answer, skip_card,
+    Branch, Card, MarkState, SpokenMark, cards, choose_branch, choose_cards, chosen_branch,
+    find_card, save_answer, skip_card,
 };
 use kvorum_quiz::path::{
     PathProgress, Unit, UnitState, UnitStatus, find_question, find_unit, mark_follow_up_asked,
@@ -119,6 +119,23 @@ fn misses_come_first_and_oldest_first_and_a_skipped_card_is_due_at_once() {
     follower.go_to(5);
     follower.say(card("node"), 1);
     assert_eq!(due(&follower), ["repair", "ring", "coordinator", "scope"]);
+}
+
+#[test]
+fn on_the_day_of_the_interview_the_core_cards_come_first() {
+    let mut follower = Follower::new(2, 30);
+    for name in ["transaction-costs", "repair"] {
+        follower.say(card(name), 0);
+    }
+    for (day, first) in [
+        (1, "transaction-costs"),
+        (2, "repair"),
+        (3, "transaction-costs"),
+    ] {
+        follower.go_to(day);
+        let picks = choose_cards(&follower.store, &BANK, None, 1, follower.now_ms).unwrap();
+        assert_eq!(picks[0].card.name, first, "day {day}");
+    }
 }
 
 #[test]

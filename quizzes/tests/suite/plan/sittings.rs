@@ -1,7 +1,9 @@
 //! Checks the sittings that a plan reserves for a coding round.
 
 use kvorum_quiz::path::units;
-use kvorum_quiz::path_plan::{PathPlan, Task, TaskStatus, set_short_path, total_minutes};
+use kvorum_quiz::path_plan::{
+    PathPlan, Task, TaskStatus, save_sitting_end, set_short_path, total_minutes,
+};
 use kvorum_quiz::{Attempt, AttemptKind};
 
 use super::follower::{Follower, START_MS, ids, names};
@@ -181,6 +183,52 @@ fn a_round_that_was_worked_on_has_had_its_sitting_even_without_a_pass() {
         follower.go_to(6);
         assert_eq!(sittings(&follower, 6), left);
     }
+}
+
+#[test]
+fn a_sitting_is_held_once_it_ends_unless_its_clock_was_soon_stopped() {
+    // Each change is the minute at which it is saved, and the minute at which the sitting then ends.
+    for (changes, is_held) in [
+        (&[(0, Some(45))][..], true),
+        (&[(0, Some(45)), (5, None)], false),
+        (&[(0, Some(45)), (10, Some(45)), (25, None)], true),
+        (&[(0, Some(45)), (46, None), (47, Some(92))], true),
+        (&[(0, Some(45)), (9, Some(9)), (10, None)], true),
+        (&[(40, Some(85))], false),
+    ] {
+        let mut follower = Follower::new(14, 30).with_coding_round();
+        (0..5).for_each(|day| follower.finish_day(day));
+        follower.go_to(5);
+        let start_ms = follower.now_ms;
+        let at = |minute: i64| start_ms + minute * 60_000;
+        for (minute, end) in changes {
+            save_sitting_end(&follower.store, "track-4.7", 4, end.map(at), at(*minute)).unwrap();
+        }
+        follower.now_ms = at(50);
+        assert_eq!(follower.look().is_day_done(), is_held, "{changes:?}");
+        if is_held {
+            follower.go_to(6);
+            assert_eq!(sittings(&follower, 6), ["1.4 on 11"], "{changes:?}");
+        }
+    }
+}
+
+#[test]
+fn a_unit_that_a_day_starts_is_never_called_left_out() {
+    let mut started = 0;
+    for days in 2..=14 {
+        let plan = Follower::new(days, 30).with_coding_round().look();
+        let note = plan.describe_coding_round().unwrap();
+        let (whole, part) = note.split_once("only part of").unwrap_or((&note, ""));
+        for unit in plan.units_left_out() {
+            let is_started = plan.days().flatten().any(|it| it.unit() == Some(unit));
+            let name = format!(" {} ({})", unit.number, unit.title);
+            let places = (whole.contains(&name), part.contains(&name));
+            assert_eq!(places, (!is_started, is_started), "{name}: {note}");
+            started += usize::from(is_started);
+        }
+    }
+    assert!(started > 0);
 }
 
 #[test]

@@ -133,7 +133,7 @@ fn the_path_counts_the_questions_that_review_then_asks() {
 }
 
 #[test]
-fn todays_review_names_its_part_of_the_queue_and_ends_when_that_part_is_done() {
+fn todays_review_counts_only_its_part_of_the_queue_and_ends_when_that_part_is_done() {
     let coach = coach();
     let mut learner = Learner::new(&coach, 1);
     for unit in &units()[..15] {
@@ -148,7 +148,12 @@ fn todays_review_names_its_part_of_the_queue_and_ends_when_that_part_is_done() {
             break;
         }
         let (_, count) = next["href"].as_str().unwrap().split_once("count=").unwrap();
-        assert_eq!(next["title"], format!("Review {count} of {due} questions"));
+        let noun = if count == "1" {
+            "question"
+        } else {
+            "questions"
+        };
+        assert_eq!(next["title"], format!("Review {count} {noun}"));
         let question = learner.call("next", json!({ "mode": "review" }))["question"].take();
         learner.answer(question["id"].as_str().unwrap(), Right);
     }
