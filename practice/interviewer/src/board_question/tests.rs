@@ -3,7 +3,7 @@ use kvorum_design_check::FAULT_TABLE;
 
 use super::experiment::build_question;
 use super::subject::QuestionSubject;
-use super::template::TEMPLATES;
+use super::template::{Measurement, TEMPLATES};
 use super::{BoardOption, BoardQuestion, EXPLAIN_CHOICE, asked_questions};
 use crate::phase::{Length, Level, Phase};
 use crate::report::fixes::next_fixes;
@@ -278,6 +278,59 @@ fn a_zone_question_states_what_the_drawing_does_not_show() {
     let both =
         "rules out \"The clients on both sides\" and \"Only the clients on the larger side\".";
     assert!(question.why.contains(both), "{}", question.why);
+}
+
+#[test]
+fn a_prediction_describes_the_run_that_grades_it() {
+    let parts = "['write-ahead log', 'sstables', 'hash ring', 'replication', 'quorums', 'gossip']";
+    let design = format!(
+        "scenario = 'cart'\narrows = ['users -> db']\nboxes = {{ users = {{}}, db = {{ parts = {parts} }} }}"
+    );
+    let posed =
+        super::build_predictions(&begin("cart", &design, Length::Drill(Phase::Failures), 0));
+    let stale = posed.iter().find(|it| it.open.id == "stale").unwrap();
+    assert!(stale.why.contains("No failure is injected."), "{stale:?}");
+    assert_eq!(stale.script.matches("\nstart ").count(), 2, "{stale:?}");
+    assert!(
+        stale.open.question.contains("at the same moment"),
+        "{stale:?}"
+    );
+    assert!(!stale.why.contains("partition"), "{stale:?}");
+}
+
+#[test]
+fn a_template_states_the_writers_of_its_claims_and_its_hint_assumes_no_fault() {
+    for template in &TEMPLATES.prediction {
+        let Measurement::FirstThatHolds(options) = &template.measure else {
+            continue;
+        };
+        let (say, hint) = (&template.say, &template.hint);
+        // Concurrent writes alone can refute these claims, unless the template requires that they don't.
+        let has_writers = |claim: &String| {
+            ["stale", "lost", "both"]
+                .iter()
+                .any(|it| claim.contains(it))
+        };
+        if template.requires.is_none() && options.iter().flat_map(|it| &it.claim).any(has_writers) {
+            assert!(
+                say.contains("Several clients") || say.contains("Two clients"),
+                "{say}"
+            );
+        }
+        // A hint follows the story of any counterexample, which may have had no fault.
+        for fault in [
+            "partition",
+            "side",
+            "crash",
+            "restart",
+            "power",
+            "clock",
+            "fail",
+            "is down",
+        ] {
+            assert!(!hint.contains(fault), "{hint}");
+        }
+    }
 }
 
 #[test]
