@@ -18,7 +18,7 @@ const NOTHING_TO_PRACTICE: &str =
 /// The parts of a report, in their order.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ReportOutline {
-    /// The headline of the last run, and its failures by their fix. The report of an earlier release has none.
+    /// How the first run went, the headline of the last one, and its failures by their fix. The report of an earlier release has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<ReportSection>,
     /// The candidate's last design, in words.

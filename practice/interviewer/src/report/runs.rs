@@ -1,13 +1,14 @@
 //! States what the runs of the design showed. It counts every check of a run, as the run's own results do.
 
+use kvorum_design::DesignDocument;
 use kvorum_design_check::OverviewRow;
 
 use super::outline::{ReportItem, ReportSection};
-use crate::measure;
+use crate::measure::{self, RecordedRun};
 use crate::run_review::{FixHelp, reviewed_runs};
 use crate::session::Session;
 use crate::transcript::Event;
-use crate::trial::ClaimVerdict;
+use crate::trial::{ClaimVerdict, cure_edits};
 
 const EVIDENCE_NOT_PROOF: &str =
     "A check that held survived the runs that Kvorum tried, which is evidence but not proof.";
@@ -226,9 +227,46 @@ pub(crate) fn describe_runs(session: &Session) -> Vec<ReportSection> {
     }))
 }
 
-/// Leads a report with the last run's headline, and lists the checks that didn't hold.
+/// Returns whether the design of `next` has every change of one of the fixes that `run` found.
+fn applies_fix(run: &RecordedRun<'_>, next: &RecordedRun<'_>) -> bool {
+    let parse = |it: &RecordedRun<'_>| DesignDocument::parse(it.design?).ok();
+    let (Some(old), Some(new)) = (parse(run), parse(next)) else {
+        return false;
+    };
+    let edits = cure_edits(&old.drawing, &new.drawing);
+    let mut searches = run.details.iter().flat_map(|it| &it.searches);
+    searches.any(|it| !it.cure.is_empty() && it.cure.iter().all(|it| edits.contains(it)))
+}
+
+/// Says how the first of several runs went, and names the most help that a later design had.
+fn describe_start(session: &Session, runs: &[RecordedRun<'_>], outcomes: &[RunOutcome]) -> String {
+    let first = &outcomes[0];
+    let opening = match first.count(ClaimVerdict::Fails) {
+        0 => format!("In your first run, {}.", first.describe_tally()),
+        count => format!(
+            "Your first design failed {count} of {} checks.",
+            first.checks.len()
+        ),
+    };
+    let helped = Vec::from_iter(runs.windows(2).zip(outcomes).filter(|(pair, outcome)| {
+        pair[0].design != pair[1].design
+            && outcome.checks.iter().any(|it| it.has_fix)
+            && session.help_after_run(outcome.entry) != FixHelp::None
+    }));
+    match helped
+        .iter()
+        .any(|(pair, _)| applies_fix(&pair[0], &pair[1]))
+    {
+        true => opening + " You applied a fix that Kvorum showed.",
+        false if helped.is_empty() => opening,
+        false => opening + " You changed the design after Kvorum showed a fix.",
+    }
+}
+
+/// Leads a report with how the runs began and with the last one's headline, and lists the checks that didn't hold.
 pub(crate) fn describe_last_run(session: &Session) -> Option<ReportSection> {
-    let (run, last) = (measure::runs(session).pop()?, recorded_runs(session).pop()?);
+    let (runs, outcomes) = (measure::runs(session), recorded_runs(session));
+    let (run, last) = (runs.last()?, outcomes.last()?);
     let overview = run.has_briefs().then(|| run.overview())?;
     let item = |text: String, rows: &[OverviewRow]| ReportItem {
         text,
@@ -249,15 +287,24 @@ pub(crate) fn describe_last_run(session: &Session) -> Option<ReportSection> {
     items.retain(|it| !it.details.is_empty());
     let caveat = match last.round < session.twist_count() {
         true => " The design didn't run after the last twist.",
-        false if has_untested_change(session, &last) => " You changed the design after this run.",
+        false if has_untested_change(session, last) => " You changed the design after this run.",
         false => "",
     };
+    let title = match last.round {
+        0 => "The last run",
+        _ => "The last run, after a twist",
+    };
+    let summary = overview.headline + caveat;
+    let (title, summary) = match runs.len() {
+        1 => (title, summary),
+        _ => {
+            let start = describe_start(session, &runs, &outcomes);
+            ("Your runs", format!("{start} {title}: {summary}"))
+        }
+    };
     Some(ReportSection {
-        title: match last.round {
-            0 => "The last run",
-            _ => "The last run, after a twist",
-        },
-        summary: overview.headline + caveat,
+        title,
+        summary,
         items,
     })
 }

@@ -2,13 +2,15 @@
 
 use kvorum_design_check::ClaimVerdict;
 use kvorum_interviewer::calls;
+use kvorum_interviewer::design::board;
 use kvorum_interviewer::phase::{Level, Phase};
 use kvorum_interviewer::requirements::reference_design;
 use kvorum_interviewer::session::{Session, Step};
 use kvorum_interviewer::stored::StoredJournal;
 use kvorum_interviewer::transcript::{Claimed, Event};
 use kvorum_interviewer::{
-    InterviewReader, ReaderScore, ReportSection, next_fixes, record_reader_scores, report_sections,
+    InterviewReader, ReaderScore, ReportSection, next_fixes, record_reader_scores, report_outline,
+    report_sections,
 };
 use kvorum_interviewer::{measure, model, report, scenario};
 use serde_json::json;
@@ -37,18 +39,44 @@ fn the_report_counts_the_runs_checks_and_says_which_help_a_fix_had() {
         first.claims.iter().any(|it| it.why.contains(&judged)),
         "{bill}"
     );
-    for (revision, asks_for_fixes, fate) in [
+    let failed = first.claims.iter().filter(|it| it.is_refuted()).count();
+    let opening = format!(
+        "Your first design failed {failed} of {} checks.",
+        first.claims.len()
+    );
+    let mut searches = first.details.unwrap().searches.iter();
+    let edits = &searches.find(|it| !it.cure.is_empty()).unwrap().cure;
+    let edited = board::call("edit", &json!({ "text": first.design, "fix": edits })).unwrap();
+    let fixed = edited["text"].as_str().unwrap().to_owned();
+    for (revision, asks_for_fixes, fate, help) in [
         (
-            cart(6, "orset"),
+            fixed.clone(),
             false,
             "without asking for a hint or a fix",
+            "",
         ),
-        (cart(6, "orset"), true, "after a hint"),
-        (cart(9, "lww"), false, "still failed"),
+        (
+            fixed,
+            true,
+            "after a hint",
+            " You applied a fix that Kvorum showed.",
+        ),
+        (cart(9, "lww"), false, "still failed", ""),
+        (
+            cart(9, "lww"),
+            true,
+            "still failed",
+            " You changed the design after Kvorum showed a fix.",
+        ),
     ] {
         let mut candidate = drill("cart", Level::Junior, Phase::Failures, &revision);
         (candidate.session, candidate.asks_for_fixes) = (start.session.clone(), asks_for_fixes);
         candidate.play();
+        let summary = report_outline(&candidate.session).result.unwrap().summary;
+        assert!(
+            summary.starts_with(&format!("{opening}{help} The last run")),
+            "{summary}"
+        );
         let runs = section(&candidate.session, "The runs of your design");
         let lost = "no acknowledged add is lost".to_owned();
         let item = runs.items.iter().find(|it| it.details.contains(&lost));
