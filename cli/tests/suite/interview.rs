@@ -127,8 +127,9 @@ fn a_puzzle_is_played_in_the_deep_dive_and_resumes_with_its_moves() {
         "scenario = 'kv'\narrows = ['users -> db']\nboxes = { users = {}, db = { parts = ['3 replicas', 'background fsync'] } }",
     );
     let args = ["interview", "--phase", "deep-dive", "--design", "kv.toml"];
-    let said = "The replicas handle that write.\n\nThe store handles that read.\n\nYes.\n\n/play\ncut A\n/stop\n";
+    let said = "The replicas handle that write.\n\nYes.\n\nThe store handles that read.\n\n/play\ncut A\n/stop\n";
     let ran = place.feed(&args, said).ends_with(0);
+    let ran = ran.says("did I read the paths correctly?");
     ran.says("a small store of mine").says("Type /play");
     let ran = place.feed(&["interview"], "/play\nput B, get A\n");
     ran.ends_with(0).says("3. ").says("Solved.");

@@ -4,7 +4,6 @@ use kvorum_design::CheckSubject;
 use kvorum_estimator::Catalog;
 
 use crate::design::Design;
-use crate::facts;
 use crate::session::Session;
 use crate::transcript::Event;
 use crate::transcript::line_role::LineRole;
@@ -16,7 +15,15 @@ const REWORD: &str = "Then change the design. For a part that I left out, use ot
 const LAST_WRITE_WINS: &str = "Of two writes to one key, the later timestamp wins.\n";
 const YES_OR_NO: &str =
     "Before we go on, did I read the paths correctly? Say yes, or say no to change the drawing.";
-/// The phrases that agree, although they have one of the [`OBJECTING`] words.
+/// What a terminal records for an answer that Kvorum couldn't hear.
+const SAID_ALOUD: &str = "(said aloud)";
+/// The words that answer the question, whatever follows them.
+const YES: &str = "yes yeah yep yup";
+/// The words that answer it only in a clause with no others, apart from the [`FILLERS`].
+const AGREEING: &str = "yes y yeah yep yup right correct exactly sure ok okay good fine perfect";
+const OBJECTING: &str = "no n nope nah not isnt wrong incorrect";
+const FILLERS: &str = "that thats it its this is looks sounds seems all quite really";
+/// The clauses that agree, although they sound negative.
 const NO_OBJECTION: [&str; 6] = [
     "no change",
     "no correction",
@@ -25,11 +32,8 @@ const NO_OBJECTION: [&str; 6] = [
     "nothing to change",
     "nothing wrong",
 ];
-const OBJECTING: &str = "no n nope nah not wrong incorrect almost but except actually should instead wait change fix redraw misread forgot missing";
-const AGREEING: &str =
-    "yes y yeah yep yup right correct exactly sure ok okay good fine perfect aloud";
-/// The words that turn an opening "yes" into an objection.
-const QUALIFYING: &str = "but except no wait";
+/// The words that may take back an opening "yes".
+const QUALIFYING: &str = "but except no not wait";
 
 /// What the interviewer makes of a drawing.
 pub(crate) struct PathReading {
@@ -101,30 +105,51 @@ impl PathReading {
     }
 }
 
-/// Returns whether the stems after an opening "yes" or "no" take it back.
-fn is_qualified(stems: &[String]) -> bool {
-    let mut qualifying = facts::word_stems(QUALIFYING).into_iter();
-    qualifying.any(|it| stems.contains(&it))
+fn is_one_of(word: &str, list: &str) -> bool {
+    list.split(' ').any(|it| it == word)
 }
 
-/// Returns whether a reply accepts the reading, or `None` if it doesn't say.
+/// Reads a clause that says nothing but yes or no.
+fn read_bare_answer(words: &[&str]) -> Option<bool> {
+    if NO_OBJECTION.contains(&words.join(" ").trim_end_matches('s')) {
+        return Some(true);
+    }
+    let has = |list| words.iter().any(|it| is_one_of(it, list));
+    let is_known = |word: &&str| {
+        [AGREEING, OBJECTING, FILLERS]
+            .iter()
+            .any(|it| is_one_of(word, it))
+    };
+    let is_bare = words.iter().all(is_known) && words != ["not", "sure"];
+    (is_bare && (has(AGREEING) || has(OBJECTING))).then(|| !has(OBJECTING))
+}
+
+/// Returns whether a reply accepts the reading, or `None` unless it opens by saying so. A word inside an explanation, as
+/// in "it waits for two" or "no node is special", answers nothing.
 fn read_agreement(text: &str) -> Option<bool> {
-    let text = NO_OBJECTION
-        .iter()
-        .fold(text.to_lowercase(), |text, it| text.replace(it, "yes "));
-    let said = facts::word_stems(&text);
-    let has =
-        |stems: &[String], words| facts::word_stems(words).iter().any(|it| stems.contains(it));
-    match said.split_at_checked(1) {
-        None => Some(true),
-        Some((first, rest)) if has(first, AGREEING) && !is_qualified(rest) => Some(true),
-        // A "but" in a later sentence may be about something else.
-        Some((first, _)) if has(first, AGREEING) => {
-            let opening = text.split(['.', '!']).next().unwrap_or_default();
-            is_qualified(&facts::word_stems(opening)).then_some(false)
-        }
-        _ if has(&said, OBJECTING) => Some(false),
-        _ => has(&said, AGREEING).then_some(true),
+    if text.trim().is_empty() {
+        return Some(true);
+    }
+    let text = text
+        .to_lowercase()
+        .replace(SAID_ALOUD, "")
+        .replace(['\'', '’'], "");
+    let clauses = text.split(|it: char| it != ' ' && !it.is_alphanumeric());
+    let mut clauses = Vec::from_iter(clauses.map(|it| Vec::from_iter(it.split_whitespace())));
+    clauses.retain(|it| !it.is_empty());
+    if read_bare_answer(clauses.first()?) == Some(false) {
+        return Some(false);
+    }
+    let opens_with_yes = is_one_of(clauses[0][0], YES);
+    clauses.retain(|it| read_bare_answer(it) != Some(true));
+    match clauses.concat()[..] {
+        [] => Some(true),
+        _ if !opens_with_yes => None,
+        ["but" | "except", ..] => Some(false),
+        ref rest => rest
+            .iter()
+            .all(|it| !is_one_of(it, QUALIFYING))
+            .then_some(true),
     }
 }
 
@@ -194,7 +219,7 @@ impl Session {
             return false;
         }
         let text = text.to_owned();
-        if agrees.is_none() && self.replies_since_question().all(|it| it != YES_OR_NO) {
+        if agrees.is_none() {
             self.record_event(now_ms, Event::Inquired { text });
             self.tell(now_ms, YES_OR_NO);
             return true;

@@ -653,6 +653,13 @@ fn the_paths_are_confirmed_before_a_run_and_can_be_corrected() {
         ("That's right, no changes.", Step::Run),
         ("Yep, that should work", Step::Run),
         ("", Step::Run),
+        ("(said aloud)\nyes", Step::Run),
+        ("Looks good", Step::Run),
+        ("Yes, it waits for two.", Step::Run),
+        ("No changes.", Step::Run),
+        ("yes that's right", Step::Run),
+        ("Not quite.", Step::Design),
+        ("Not sure.", Step::Ask(question.to_owned())),
         ("no", Step::Design),
         ("That isn't right.", Step::Design),
         ("Yes, but the cache is only for redirects.", Step::Design),
@@ -666,6 +673,23 @@ fn the_paths_are_confirmed_before_a_run_and_can_be_corrected() {
         let mut session = asked.clone();
         say(&mut session, reply);
         assert_eq!(session.step(0), next, "{reply}");
+    }
+    let mut session = asked.clone();
+    for explanation in [
+        "A put goes to a coordinator which sends it to three replicas and waits for two.",
+        "No replica is special.",
+        "Right after the write, the cache drops the key.",
+        "The store keeps the correct value.",
+        "OK, so a put goes to the leader.",
+        "(said aloud)",
+        "Good point, the cache comes first.",
+    ] {
+        let reply = say(&mut session, explanation);
+        assert!(
+            reply.contains("Say yes, or say no"),
+            "{explanation}: {reply}"
+        );
+        assert_eq!(session.step(0), Step::Ask(question.to_owned()));
     }
     say(&mut asked, "No.");
     for (revised, is_asked_again) in [

@@ -311,7 +311,11 @@ fn questions_about(design: &str) -> String {
     let mut questions = String::new();
     while let Some(question) = session.unanswered_question() {
         questions += &format!("{question}\n");
-        say(&mut session, ANSWER);
+        let reply = match question.ends_with("Is that right?") {
+            true => "Yes.",
+            false => ANSWER,
+        };
+        say(&mut session, reply);
     }
     questions
 }
