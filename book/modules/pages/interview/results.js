@@ -141,7 +141,6 @@ export const createResults = (parent, signal, askForFixes) => {
 
   return {
     title,
-    play,
     stop: async () => (await mounted?.board)?.stop(),
     /** @param {InterviewState} interview @param {number} at @param {InterviewRun} [provisional] */
     show(interview, at, provisional) {

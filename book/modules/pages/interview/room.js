@@ -281,7 +281,6 @@ export const showRoom = (first, signal) => {
       [resultsView.hidden, resultsTab.ariaPressed] = [view !== "results", `${view === "results"}`];
       [answerView.hidden, answerTab.ariaPressed] = [view !== "answer", `${view === "answer"}`];
     },
-    play: (claim) => results.play(claim),
     askForFixes: () => room.act(() => room.call("fixes")),
   };
 
@@ -297,7 +296,8 @@ export const showRoom = (first, signal) => {
   const search = createSearch(room, {
     status: searching.status,
     onChange: followSearch,
-    isNarrow: () => !!jump.offsetParent,
+    // A phone shows the results below the conversation.
+    onRecorded: () => jump.offsetParent && results.title.scrollIntoView({ block: "start" }),
     showRun(run) {
       provisional = run;
       showTabs();
@@ -327,9 +327,11 @@ export const showRoom = (first, signal) => {
   let shownRun = -1;
   /** @param {number} at */
   const showRun = (at) => {
+    const isAnother = at !== shownRun;
     shownRun = at;
     room.showView("results");
     results.show(room.interview, at, provisional);
+    if (isAnother) desk.scrollTo({ top: 0, behavior: "instant" });
   };
   const showTabs = () => {
     resultsTab.hidden = !provisional && runsOf(room.interview).length === 0;

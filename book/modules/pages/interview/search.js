@@ -6,17 +6,14 @@ import { runsOf } from "./talk.js";
 
 /** @param {InterviewRun | undefined} run */
 const searchedClaims = (run) => run?.claims.filter(({ load }) => !load) ?? [];
-/** @param {InterviewRun | undefined} run */
-const firstFailure = (run) =>
-  run?.overview.failures.flatMap(({ rows }) => rows.map((it) => run.claims[it.index])).find(({ load }) => !load);
 
 /**
  * `showRun` shows results that aren't recorded yet. Without a run, it withdraws them.
  * @type {(room: InterviewRoom, host: { status: InterviewContext["status"]; showRun(run?: InterviewRun): void;
- * onChange(): unknown; isNarrow(): boolean }) => InterviewSearch}
+ * onChange(): unknown; onRecorded(): unknown }) => InterviewSearch}
  */
-export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
-  /** @type {{ stage: "sweep" | "full" | "done", stopped: AbortController, runCount: number, hasPlayed: boolean } | undefined} */
+export const createSearch = (room, { status, showRun, onChange, onRecorded }) => {
+  /** @type {{ stage: "sweep" | "full" | "done", stopped: AbortController, runCount: number } | undefined} */
   let current;
   const stop = () => {
     if (!current) return;
@@ -44,10 +41,7 @@ export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
         Object.assign(claim, { status: "provisional", why, script: "" });
       showRun(run);
       soFar = `Provisional result: ${parts.counted(run.claims.filter((it) => it.status === "fails").length, "failure")}. `;
-      // On a phone, a playback would scroll the next question out of view.
-      const failed = isNarrow() ? undefined : firstFailure(run);
-      if (failed) room.play(failed);
-      Object.assign(search, { stage: "full", hasPlayed: !!failed });
+      search.stage = "full";
       onChange();
     }
     const total = checks.length + 1;
@@ -62,13 +56,8 @@ export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
   };
 
   const record = async () => {
-    const hasPlayed = current?.hasPlayed;
     await room.call("run", {}).finally(stop);
-    const run = runsOf(room.interview).at(-1);
-    // Beside a failed load check, a passing run would seem to show that failure.
-    const hasFailed = run?.claims.some(({ status }) => status === "fails");
-    const first = hasFailed ? firstFailure(run) : searchedClaims(run).find(({ script }) => script);
-    if (first && !hasPlayed) room.play(first);
+    onRecorded();
   };
 
   return {
@@ -78,7 +67,7 @@ export const createSearch = (room, { status, showRun, onChange, isNarrow }) => {
       const { step } = await room.call("run", { predictions, prepare: true });
       const { checks } = /** @type {{ checks: string[] }} */ (step);
       const stopped = new AbortController();
-      current = { stage: "sweep", stopped, runCount: runsOf(room.interview).length, hasPlayed: false };
+      current = { stage: "sweep", stopped, runCount: runsOf(room.interview).length };
       work(current, checks)
         .catch((error) => {
           if (stopped.signal.aborted) return;

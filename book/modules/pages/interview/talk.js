@@ -81,9 +81,11 @@ const strongAnswer = ({ entry, strong = [], strong_text = "", ticked = [] }, tic
  */
 export const linesOf = (interview, showRun, watch, from = 0, tick = undefined) => {
   const runs = runsOf(interview);
+  // Only the report has a heading above the conversation.
+  const phaseHeading = interview.step.kind === "over" ? "h3" : "h2";
   /** @param {InterviewLine} line */
   const lineOf = (line) => {
-    if (line.who === "phase") return element("h3", {}, line.text);
+    if (line.who === "phase") return element(phaseHeading, {}, line.text);
     if (line.who === "you") return bubble("you", "You", element("p", {}, line.text));
     if (line.who === "interviewer" && line.credit !== undefined) {
       const { credit, run, text } = line;

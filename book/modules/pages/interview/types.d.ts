@@ -71,7 +71,6 @@ interface InterviewRoom extends InterviewContext {
   fail(error: Error): void;
   askForFixes(): Promise<void>;
   showView(view: "board" | "results" | "answer"): void;
-  play(claim: ShownClaim): Promise<void>;
 }
 
 type InterviewTask = { title: string; body: Children; actions: HTMLElement[] };
