@@ -102,7 +102,7 @@ test("a verdict stands at the left, above its reasons, wherever it falls out", a
 
 test("a question with nothing chosen asks for a choice, and nothing is sent", async () => {
   const expected = {
-    [LESSON]: { single: "Choose an answer first." },
+    "04-consistency.html": { single: "Choose an answer first." },
     "01-single-node.html": { multiple: "Choose at least one answer first.", numeric: "Type a number of writes first." },
   };
   await visit(Object.keys(expected), {}, async (page, name, wrong) => {

@@ -450,7 +450,7 @@ onPage("transactions fail without recovery, play their crash and need Raft", lin
   await configure(page, "store", "transactions", true);
   await configure(page, "store", "transactions.recovery", false);
   await on.addClaims(page, "a transaction changes all of its keys or none");
-  assert.match(await page.locator(".wb-fix").textContent(), /transactions.recovery = "on"/);
+  assert.match(await page.locator(".wb-fix", { hasText: "Show a fix" }).textContent(), /transactions.recovery = "on"/);
   assert.deepEqual(await violations(page), []);
   assert.match(await playToTheEnd(page), /but it gave “new; old”/);
   assert.match(await page.locator(".os-run").textContent(), /coordinator\s+down/i);
