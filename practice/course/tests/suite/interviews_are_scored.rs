@@ -163,6 +163,7 @@ impl InterviewPageState {
                 "ask" if step["board"].is_object() && candidate.knows_design => {
                     self.call("say", json!({ "text": self.right_board_answer() }))
                 }
+                "ask" if step["confirm"] == true => self.call("say", json!({ "text": "Yes." })),
                 "ask" => self.call("say", json!({ "text": candidate.says })),
                 "design" => self.call("design", json!({ "text": candidate.design })),
                 "run" => self.call(
